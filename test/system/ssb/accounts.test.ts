@@ -188,6 +188,24 @@ test('keeps the keys and names the pub when an account is deleted at a pub where
   t.deepEqual([await leave(), counts()], ['Error: closes', [0, 0]])
 })
 
+test('names the pub immediately, and accepts force, when the only pub has removed the person', async (t) => {
+  const { deleteAccount } = recipeOf('Delete an account') as DeleteRecipe
+  const club = createStore({ signed: await signed({ keys: await createKeys(), follow: followGraph() }), net })
+  const keys = await createKeys()
+  const journal = new Shelf(new Chance(1)).open(realTime)
+  const store = createStore({ signed: await signed({ keys, follow: [] }), net, journal })
+  for (const one of [club, store]) t.teardown(() => one.close())
+  link(store, club)
+  records(store, 'post/').insert({ text: 'My address' })
+  await until('the pub has said whom it follows', () => store.peers().some(({ obstacle }) => obstacle === 'unfollowed'))
+
+  const status = { value: { connected: true, synced: true } }
+  const tab = { status, value: { store }, close: () => Promise.reject(new Error('closes')) }
+  const leave = (force = false): Promise<string> => deleteAccount(tab, 'lunch', keys.id, { force }).then(String, String)
+  t.match(await leave(), /do not follow you/)
+  t.match(await leave(true), /closes/)
+})
+
 test('a copy brings the posts back under a new identity, after a stolen key has deleted them everywhere', async (t) => {
   const { copyOf, publishCopy } = recipeOf('A lost device') as CopyRecipe
   const pub = await openPub(t)
