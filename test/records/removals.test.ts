@@ -103,6 +103,14 @@ test('writes nothing when a copy of a row has undefined where the schema shows t
   t.deepEqual(cellsOf(store), cells)
 })
 
+test('updates a row when a bound update is an event handler, and so gets the event as its third argument', async (t) => {
+  const { list, id } = start(t, { isDone: false }, z.object({ isDone: z.boolean() }))
+  const target = new EventTarget()
+  target.addEventListener('click', list.update.bind(list, id, { isDone: true }) as () => void)
+  target.dispatchEvent(Object.assign(new Event('click'), { button: 0 }))
+  t.equal(list.get(id)?.isDone, true)
+})
+
 test('refuses to remove a renamed field by its new name alone, and says how to', async (t) => {
   const { update } = start(t, { deadline: 5 }, Task)
   t.throws(() => update({ due: undefined }), /both its names/)
