@@ -224,6 +224,15 @@ test("ends a removed member's login and connection, and serves nothing of theirs
   t.match(await run('members'), /No pub is running/)
 })
 
+test('refuses to start without its keys, so that a replaced invitation stays ended', async (t) => {
+  const pub = await start(t)
+  await pub.close()
+  for (const name of ['keys.json', 'journal']) {
+    rmSync(`${pub.folder}/${name}`, { recursive: true })
+    t.match(await start(t, { folder: pub.folder }).then(() => 'started', String), /keys\.json is missing/)
+  }
+})
+
 test('does not gain an author with each start', async (t) => {
   let pub = await start(t)
   await (await device(t, pub)).node.close()

@@ -28,3 +28,15 @@ export function keptValue(folder, name, fresh) {
   if (readValue(folder, name) === undefined) writeValue(folder, name, fresh)
   return readValue(folder, name)
 }
+
+/**
+ * Throws if a folder has lost its keys. New keys would not open the journal, and would revive the
+ * first invitation, which removed members know.
+ */
+export function checkKeysAreKept(folder) {
+  const has = (name) => existsSync(join(folder, name))
+  if (has('keys.json') || !(has('invitation.json') || has('journal'))) return
+  const remedy =
+    'Restore it from a backup. Without one, move the whole folder away, start again, and send the members the new link.'
+  throw new Error(`${join(folder, 'keys.json')} is missing, so the pub has not started. ${remedy}`)
+}

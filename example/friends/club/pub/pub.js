@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { createNode, ws } from 'pull-gossip/node'
 import { createKeys, followGraph, identityOf, signed } from 'pull-gossip/signed'
 import { PhotoRows } from '../shared/photo-rows.js'
-import { keptValue, writeValue } from './data-folder.js'
+import { checkKeysAreKept, keptValue, writeValue } from './data-folder.js'
 import { Handovers } from './handovers.js'
 import { listen } from './http.js'
 import { Logins } from './logins.js'
@@ -25,6 +25,7 @@ export async function startPub(options) {
   const { net, origin, port = 8080, address = '127.0.0.1', folder = 'data', limits } = options
   const { membersMax = 500, quotaBytes = 200e6, routes = {}, publicRoutes = {} } = options
   const givenOrigins = origin === undefined ? null : [checkedOrigin(origin)]
+  checkKeysAreKept(folder)
   const keys = keptValue(folder, 'keys', await createKeys())
   const firstInvitation = keptValue(folder, 'invitation', randomBytes(16).toString('base64url'))
   const { server, url, serve, stop } = await listen(port, address)
