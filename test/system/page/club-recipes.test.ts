@@ -49,7 +49,7 @@ for (const isWhole of [false, true]) {
       const [routes = '', door = ''] = blocksOf('recipes/login', 'js')
       server = server.replace(/^const pub = .*\n/m, () => routes)
       page = page.replace(/^const itemOf.*\n/m, '').replace(/^form.onsubmit.*?^}\n/ms, '') +
-        blocksOf('recipes/photos', 'js').join('') + door
+        blocksOf('recipes/photos', 'js').join('') + door + 'Object.assign(globalThis, { club, openClub })'
       html = html.replace('<button>', `${blocksOf('recipes/photos', 'html').join('')}$&`) +
         blocksOf('recipes/login', 'html').join('')
     }
@@ -59,13 +59,17 @@ for (const isWhole of [false, true]) {
     await says(ann, 'Up to date')
     await ann.getByLabel('Your offer').fill('<b>Boots</b>')
     if (isWhole) await ann.getByLabel('Photos').setInputFiles(await landscape(ann, 0))
-    await press(ann, 'Post')
+    await (isWhole ? ann.getByRole('button', { name: 'Post' }).dblclick() : press(ann, 'Post'))
     const bob = await visit(t, link)
     await says(bob, '<b>Boots</b>')
     t.equal((await operate(folder, 'members')).match(/^@/gm)?.length, 2)
     if (!isWhole) return
 
     await holds(bob, `document.querySelector('img')?.naturalWidth === 1200`)
+    t.equal(await ann.locator('li').count(), 1, 'a double click posts once')
+    await ann.getByLabel('Photos').setInputFiles(await landscape(ann, 90))
+    const refused = `club.photos.attach(document.forms[0].pictures.files, async () => { throw 'refused' }).catch(String)`
+    t.equal(await ann.evaluate(refused), 'refused', 'an async write that fails keeps no photo')
     const [dialog] = await Promise.all([bob.waitForEvent('dialog'), press(bob, 'Show the door code')])
     t.match(dialog.message(), /for @.* is 4711/)
     t.equal((await fetch(new URL('/door-code', link))).status, 401)

@@ -47,13 +47,13 @@ export class Photos {
     const { identity } = this.#account
     const [photos, added] = [[], []]
     try {
-      for (const file of files) photos.push(await this.#keep(file, sideMax))
+      for (const file of Array.from(files)) photos.push(await this.#keep(file, sideMax))
       for (const photo of photos) {
         this.#session.photoRows.add(photo)
         added.push(photo)
         this.uploads.setWaiting(photo.id, true)
       }
-      write(photos)
+      await write(photos)
     } catch (error) {
       this.delete(added)
       for (const photo of photos) await this.#cache.delete(identity, photo)
