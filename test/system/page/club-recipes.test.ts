@@ -76,6 +76,10 @@ for (const isWhole of [false, true]) {
     await press(ann, 'Delete')
     await holds(bob, `document.querySelector('li') === null`)
     t.deepEqual(photosIn(`${folder}/data`), [])
+    await ann.evaluate(
+      `openClub({ net: 'market', user: 'other', limits: { livesMax: -1 } }).then((other) => void (club = other))`
+    )
+    await holds(ann, `/^Could not start.*livesMax/.test(club.value.status)`) // The option has reached the node.
   })
 }
 

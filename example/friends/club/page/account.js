@@ -1,7 +1,7 @@
 /**
  * Opens a person's account in this browser, in the tab that is in use, and deletes it.
  */
-import { deleteAll, keepNode } from 'pull-gossip/browser'
+import { bounds, deleteAll, keepNode } from 'pull-gossip/browser'
 import { register, set } from 'pull-gossip/kinds'
 import { followGraph, signed } from 'pull-gossip/signed'
 import { PhotoRows } from '../shared/photo-rows.js'
@@ -28,7 +28,7 @@ class Account {
   #isPubSkipped = new Promise((resolve) => this.#skipPub = resolve)
   #listeners = new Set()
 
-  constructor({ net, user, keys, identity, membersMax = 500, sharedPrefixes = [], onWarning }) {
+  constructor({ net, user, keys, identity, membersMax = 500, sharedPrefixes = [], limits, now, onWarning }) {
     Object.assign(this, { net, user, keys, identity })
     // Each account has its own journal. That of an account from before 0.9.0 is named after the user.
     this.#label = canExport(keys) ? identity : user
@@ -38,7 +38,7 @@ class Account {
     let me
     this.tab = keepNode(`${net} ${this.#label}`, async () => {
       me = await signed({ keys, follow: this.graph })
-      return { signed: me, net, kinds: [register, set], newestFirst: true }
+      return { signed: me, net, kinds: [register, set], newestFirst: true, parts: { bounds }, limits, now }
     })
     this.tab.subscribe(() => this.#open(this.tab.value, me))
   }

@@ -6,6 +6,7 @@ import { keysInFile, saveAccount, switchAccount } from './account-file.js'
 import { createDeviceLink, keysOfDeviceLink } from './device-link.js'
 import { Membership } from './membership.js'
 import { Photos } from './photos.js'
+import { PubClock } from './pub-clock.js'
 import { clubWordsOf } from './status.js'
 
 /** Takes the options of `openAccount`, and `onError`, which gets the error of a device link that does not work. */
@@ -14,7 +15,9 @@ export async function openClub({ user = 'me', onError = ({ message }) => alert(m
   navigator.serviceWorker?.register('/offline.js').catch(() => {}) // Without it, the page loads only online.
   addEventListener('hashchange', () => linkInAddress() !== null && location.reload())
   await followLink(user).catch(onError)
-  return new Club(await openAccount({ ...options, user }))
+  const clock = new PubClock()
+  await clock.start()
+  return new Club(await openAccount({ ...options, user, now: clock.now }), clock)
 }
 
 function linkInAddress() {
@@ -41,7 +44,7 @@ class Club {
   #subscriptions = new Set()
   #isDue = false
 
-  constructor(account) {
+  constructor(account, clock) {
     const onChange = () => this.#tellSoon()
     this.account = account
     this.identity = account.identity
@@ -56,6 +59,7 @@ class Club {
       this.membership.open(session)
       this.photos.open(session)
       session.store.on('change', onChange)
+      session.node.on('connect', () => clock.compare())
     })
     account.tab.status.subscribe(onChange)
     account.graph.subscribe(onChange)

@@ -23,6 +23,7 @@ export class Membership {
     const proofs = () => ({ invitation: localStorage.getItem('invitation'), pass: localStorage.getItem(`pass ${identity}`) })
     this.login = new Login({ keys, identity, net, origin: location.origin, proofs })
     account.tab.status.subscribe(() => queueMicrotask(() => this.#followPub()))
+    account.graph.subscribe(() => queueMicrotask(() => this.#unfollowRemoved()))
   }
 
   /** Whether the pub is connected, and its list of members is in reach. */
@@ -33,6 +34,7 @@ export class Membership {
   /** Call it with each new session of the account. */
   open({ node, store }) {
     this.#pub = null
+    queueMicrotask(() => this.#unfollowRemoved())
     node.on('connect', (host) => {
       this.#pub = identityOf(host)
       queueMicrotask(() => this.#followPub())
@@ -45,7 +47,7 @@ export class Membership {
     })
     store.on('change', ({ name }) => {
       if (name === `${this.#pub}/invitation`) void this.#checkIn()
-      if (name === `${this.#pub}/blocks`) this.#onChange()
+      if (name === `${this.#pub}/blocks`) queueMicrotask(() => this.#unfollowRemoved())
     })
     // The pub would refuse a new member's connection before the first login.
     const isNew = localStorage.getItem(`pass ${this.#account.identity}`) === null
@@ -81,6 +83,14 @@ export class Membership {
       if (error.status === statuses.gone) this.#account.noteRemoval()
     }
     this.#onChange()
+  }
+
+  /** A follow would keep a removed member's posts in the feeds of this person and of their followers. */
+  #unfollowRemoved() {
+    const { session, graph, isLeaving } = this.#account
+    if (session === null || isLeaving) return
+    const removed = [...graph.value].filter(([identity, hops]) => hops === 1 && this.isRemoved(identity))
+    for (const [identity] of removed) graph.unfollow(identity)
   }
 
   /** A pub that has lost its key returns as a new identity. The old one's list must not keep removed members in reach. */

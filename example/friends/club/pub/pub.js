@@ -38,7 +38,8 @@ export async function startPub(options) {
     net,
     limits,
     journal: join(folder, 'journal'),
-    // Any start may be from a backup. Saying so every time is harmless, and cannot be forgotten.
+    // Any start may be from a backup. That costs an author only if this run admits or removes
+    // somebody, or replaces the invitation.
     restored: true,
     listen: 'ws://127.0.0.1/gossip',
     transports: { ws: ws({ server, origins, clients: false }) },
@@ -68,7 +69,8 @@ export async function startPub(options) {
     ...operatorRoutes({ operator: keys.id, members, invitationLink }),
     'GET /club/me': async ({ member }) => ({ pass: await members.passOf(member), invitationLink: invitationLink() })
   }
-  serve({ ...publicRoutes, ...logins.routes, ...handovers.publicRoutes, ...withLogin(logins, memberRoutes) })
+  const openRoutes = { ...publicRoutes, ...logins.routes, ...handovers.publicRoutes, 'GET /club/time': () => Date.now() }
+  serve({ ...openRoutes, ...withLogin(logins, memberRoutes) })
   writeValue(folder, 'running', { url, origin: origins[0], net }) // operator.js finds the pub by this file.
 
   async function close() {
