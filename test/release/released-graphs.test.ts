@@ -10,7 +10,8 @@ import { link, net, person, type Person } from '../signed/hosts.js'
 import { faultsIn, seedsOf, toldOf } from '../sim/seeds.js'
 import { Clock } from '../support/clock.js'
 import { lack } from '../support/lack.js'
-import { openRelease } from '../support/released.js'
+import { openRelease, openToday } from '../support/released.js'
+import { scratchFolder } from '../support/scratch.js'
 
 const { project, why } = openRelease('0.8.0')
 const options = { skip: why !== null && lack(why) }
@@ -61,4 +62,31 @@ test('has the same reach and posts as a device of 0.8.0, at a pub of either vers
   const faults = new Map<number, string[]>()
   for (const seed of seeds) faults.set(seed, await history(seed))
   t.deepEqual(faultsIn(seeds, (seed) => faults.get(seed) ?? []), [], toldOf(seeds))
+})
+
+test('opens the follows, blocks and strays that 0.8.0 has stored, and 0.8.0 opens them afterwards', options, async (t) => {
+  const keys = await Promise.all(Array.from({ length: 4 }, () => signing.createKeys()))
+  const program = `import { createStore, link } from 'pull-gossip'
+    import { openJournal } from 'pull-gossip/journal'
+    import { followGraph, signed } from 'pull-gossip/signed'
+    const [ann, bob, carl, eve] = ${JSON.stringify(keys)}
+    const graph = followGraph()
+    const journal = await openJournal(${JSON.stringify(scratchFolder())})
+    const store = createStore({ signed: await signed({ keys: ann, follow: graph }), net: 'club', journal })
+    await graph.ready
+    if (graph.value.size === 1) {
+      for (const { id } of [bob, carl]) graph.follow(id)
+      graph.block(eve.id)
+      const his = createStore({ signed: await signed({ keys: carl, follow: [] }), net: 'club' })
+      his.register(carl.id + '/name').write('Carl')
+      link(store, his)
+      await his.settled()
+      await his.close()
+      graph.unfollow(carl.id)
+    }
+    console.log(JSON.stringify([graph.value.get(bob.id), graph.value.get(eve.id), graph.strays().has(carl.id)]))
+    await store.compact()
+    await store.close()`
+  for (const one of [project, openToday(), project])
+    t.deepEqual(await one?.run(program), { code: 0, out: '[1,-1,true]\n', err: '' })
 })

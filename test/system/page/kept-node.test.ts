@@ -1,5 +1,5 @@
 /**
- * Runs `keepNode` of the installed package in tabs that are really hidden and frozen, beside pages of 0.7.0.
+ * Runs `keepNode` of the installed package in tabs that are really hidden and frozen, beside pages of 0.7.0 and 0.8.0.
  */
 import { readFileSync } from 'node:fs'
 import type { Browser, Page } from 'puppeteer-core'
@@ -15,6 +15,7 @@ import { browserOf, freeze, holds, skipFirefox, tabAt, wake } from './tabs.js'
 
 const { project: old, why } = openRelease('0.7.0')
 const skipOld = lack(why)
+const firstKept = openRelease('0.8.0')
 const keys = await createKeys()
 
 const common = `import { register, set } from 'pull-gossip/kinds'
@@ -47,6 +48,7 @@ async function bundleAll(): Promise<Record<string, string>> {
     '/kept.js': await bundled(kept, today),
     '/other.js': await bundled(kept.replace(JSON.stringify(keys), JSON.stringify(await createKeys())), today),
     '/old.js': await bundled(opened, old as Project),
+    '/released.js': await bundled(kept, firstKept.project ?? today),
     '/manual.js': await bundled(`document.body.append(document.createElement('output'))\n${manual}`, today)
   }
 }
@@ -117,6 +119,19 @@ for (const kind of ['chromium', 'firefox'] as const) {
 }
 
 const skip = skipOld || skipBrowser
+
+test('keeps the unsent posts when tabs of 0.8.0 and of today take turns', { skip: skip || lack(firstKept.why) }, async (t) => {
+  const club = await Club.open(t, 'chromium')
+  const before = await club.tab('/released')
+  await before.evaluate("post('a')")
+  const now = await club.tab('/kept')
+  await now.evaluate("post('b')")
+  await use(before)
+  await before.evaluate("post('c')")
+  await before.close()
+  await use(now)
+  t.deepEqual(await club.deliver(now), [['a', 'b', 'c'], 1])
+})
 
 test('takes the node from a frozen tab, and from a page that was left', { skip }, async (t) => {
   const club = await Club.open(t, 'chromium')
