@@ -14,6 +14,11 @@ export function isLost(error: SessionError): boolean {
   return lostCodes.includes(error.code) && !isServerMissing(error)
 }
 
+/** Whether a session that never began suggests a missing server, or a peer with another codec. */
+export function isMissingOrUnreadable(error: SessionError): boolean {
+  return [...noServerCodes, 'ERR_HELLO', 'ERR_FRAME', 'ERR_SIZE'].includes(error.code) || isServerMissing(error)
+}
+
 export function isServerMissing({ cause }: SessionError): boolean {
   return noServerCodes.includes((cause as { code?: unknown } | undefined)?.code)
 }

@@ -2,7 +2,7 @@
  * Creates and tracks the open streams of a host.
  */
 import { GossipError } from '../../base/errors.js'
-import { isLost } from '../../base/lost.js'
+import { isMissingOrUnreadable } from '../../base/lost.js'
 import { warn } from '../../base/warn.js'
 import { Session } from '../../protocol/sync/session.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
@@ -81,7 +81,7 @@ export class Streams {
 
   /** Warns that a server is missing or speaks another codec. Only once, because strangers can cause it too. */
   #warnOfFailedStart(error: Error): void {
-    if (this.#hasWarned || isLost(error) || this.core.isHeard('error')) return
+    if (this.#hasWarned || !isMissingOrUnreadable(error) || this.core.isHeard('error')) return
     this.#hasWarned = true
     warn(`a stream of "${this.core.host}" failed: ${error.message} Pass onEnd to createStream, to hear of each failure.`)
   }

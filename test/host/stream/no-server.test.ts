@@ -50,7 +50,7 @@ test('names the codec as a possible cause when no hello arrives', async (t) => {
   t.match(warnings.join(), /no hello.*another codec/)
 })
 
-test('does not warn when the caller listens, or a visitor only drops its connection', async (t) => {
+test('does not warn when the caller listens or aborts, or a visitor drops its connection or has no key', async (t) => {
   const clock = new Clock()
   const warnings = await warningsOf(t, () => {
     fail(storeAt(clock, 'a').createStream({ onEnd() {} }), 'ECONNREFUSED')
@@ -60,6 +60,8 @@ test('does not warn when the caller listens, or a visitor only drops its connect
     for (const code of ['ECONNRESET', 'EPIPE']) {
       storeAt(clock, 'd').createStream().sink(pull.error(Object.assign(new Error(code), { code })))
     }
+    storeAt(clock, 'e').createStream().source(new Error('enough'), () => {})
+    new FakePeer(storeAt(clock, 'f', { key: 'sixteen bytes or more' }).createStream()).hello()
     clock.run(100)
   })
   t.deepEqual(warnings, [])
