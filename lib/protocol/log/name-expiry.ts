@@ -49,4 +49,9 @@ export class Expiry implements Due {
     const cell = this.bearer === noRow ? null : this.cells.at(this.bearer)
     return cell !== null && isLive(cell) && cell.expire === this.expire && cell.name.row === this.row ? cell : null
   }
+
+  /** Records whether listeners still need an `expire` event; see `ended`. */
+  markEnded(ended: boolean | 'undone'): void {
+    this.ended = ended
+  }
 }

@@ -34,7 +34,6 @@ export class StoredOrder {
       const cells = name.cells().sort((a, b) => storedOf(a) - storedOf(b) || a.arrival - b.arrival)
       yield* forEachInSteps(cells, 2, (cell) => log.put(cell.author, cell.seq, name, cell.part, cell.expire, cell.body, 0, cell))
     }
-    log.complete()
-    log.end = Math.max(log.end, this.#highest)
+    log.raiseEnd(this.#highest)
   }
 }
