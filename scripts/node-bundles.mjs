@@ -11,6 +11,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { build, transform } from 'esbuild'
+import { sourcesDefine } from './sources-hash.mjs'
 
 const target = { platform: 'node', target: 'node20.19', logLevel: 'warning' }
 
@@ -31,6 +32,7 @@ export async function bundleForNode(root, entries) {
     splitting: true,
     format: 'esm',
     packages: 'external',
+    define: sourcesDefine(root),
     write: false
   }
   const modules = entries.map((entry) => entry.import.default.replace('./', ''))

@@ -10,6 +10,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { runInNewContext } from 'node:vm'
 import { buildSync } from 'esbuild'
+import { sourcesDefine } from './sources-hash.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const page = 'program/page'
@@ -39,7 +40,7 @@ export function buildProgram(folder = join(root, 'dist/cli')) {
     write: false,
     // Only users of PostgreSQL install it.
     external: ['pg'],
-    define: { 'import.meta.url': 'mainUrl' }
+    define: { 'import.meta.url': 'mainUrl', ...sourcesDefine(root) }
   })
   writeFileSync(join(folder, 'main.js'), scriptOf(program.outputFiles[0].text))
   const script = buildSync({

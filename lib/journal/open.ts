@@ -13,6 +13,9 @@ import { Folder, makeFolder } from './file/folder.js'
 import { Lock } from './file/lock.js'
 import { bootOf } from './file/owner.js'
 import { hasTilde, withHome } from './home.js'
+import { sourcesHash } from './image/build.js'
+import { ImageKeeper } from './image/keeper.js'
+import { PacedSchedule } from './image/schedule.js'
 import { remedyOf } from './remedy.js'
 
 export type JournalOptions = {
@@ -23,6 +26,11 @@ export type JournalOptions = {
    * - `sync`: when it is on the disk.
    */
   durable?: Durable | undefined
+  /**
+   * Whether the folder keeps an *image*: a disposable copy of the store, from which a restart is
+   * much faster. The folder may then be twice as large. Default: true.
+   */
+  image?: boolean | undefined
   /** The journal uses `syncMs`, `journalRatio` and `journalBytesMin`. */
   limits?: GivenLimits | undefined
   /**
@@ -93,14 +101,15 @@ export function journalIn(folder: string, options: JournalOptions = {}): Journal
 
 /** Opens a journal. Yields the milliseconds that the caller must wait before the next step. */
 function* open(given: string, options: JournalOptions): Generator<number, Locked, undefined> {
-  checkKeys(options, ['durable', 'limits', 'waitMs'], 'openJournal')
-  const { durable = 'batch', limits, waitMs = waitMsDefault } = options
+  checkKeys(options, ['durable', 'image', 'limits', 'waitMs'], 'openJournal')
+  const { durable = 'batch', image = true, limits, waitMs = waitMsDefault } = options
   if (typeof given !== 'string' || given === '') {
     throw new GossipError('ERR_OPTION', `a journal needs the path of a folder, not ${shown(given)}.`)
   }
   if (durable !== 'batch' && durable !== 'sync') {
     throw new GossipError('ERR_OPTION', `durable must be 'batch' or 'sync', not ${shown(durable)}.`)
   }
+  if (typeof image !== 'boolean') throw wrongOption('image', 'true or false', image)
   if (typeof waitMs !== 'number' || !(waitMs >= 0)) throw wrongOption('waitMs', 'a number of 0 or more', waitMs)
   const bounds = withLimits(limits)
   let folder = given
@@ -116,7 +125,8 @@ function* open(given: string, options: JournalOptions): Generator<number, Locked
     const lock = yield* Lock.take(folder, waitMs)
     try {
       const disk = new Folder(folder)
-      const journal = new FileJournal(disk, { durable, boot: bootOf(), limits: bounds, after: realTime.after, lock })
+      const images = new ImageKeeper(disk, { isOn: image, build: sourcesHash(), schedule: new PacedSchedule(realTime) })
+      const journal = new FileJournal(disk, { durable, boot: bootOf(), limits: bounds, after: realTime.after, lock, images })
       lock.onLost = (error) => journal.onFault?.(error)
       journal.onClose = () => lock.free()
       journal.onCompactionError = ({ message }) => {

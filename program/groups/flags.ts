@@ -71,6 +71,7 @@ const reasons: Record<keyof HostFlags, string | null> = {
   journal: null,
   schema: null,
   durable: null,
+  image: null,
   restored: null,
   http: null,
   httpToken: null,

@@ -9,9 +9,11 @@
 const nativeBytesMin = 512
 
 /** Loaded on first use, because few hosts need it. Null where the runtime lacks it. */
-let native: ((bytes: Uint8Array) => number) | null | undefined
+let native: Native | null | undefined
 
-function loadNative(): ((bytes: Uint8Array) => number) | null {
+type Native = (bytes: Uint8Array, before: number) => number
+
+function loadNative(): Native | null {
   return (process.getBuiltinModule('node:zlib') as Partial<typeof import('node:zlib')>).crc32 ?? null
 }
 
@@ -23,13 +25,16 @@ for (let i = 0; i < table.length; i += 1) {
   table[i] = crc
 }
 
-/** Returns the unsigned 32-bit checksum of `bytes` from `from` up to, but not including, `to`. */
-export function crc32(bytes: DataView, from: number, to: number): number {
+/**
+ * Returns the unsigned 32-bit checksum of `bytes` from `from` up to, but not including, `to`. It
+ * continues the checksum `before`, which is that of the preceding bytes.
+ */
+export function crc32(bytes: DataView, from: number, to: number, before = 0): number {
   if (to - from >= nativeBytesMin) {
     if (native === undefined) native = loadNative()
-    if (native !== null) return native(new Uint8Array(bytes.buffer, bytes.byteOffset + from, to - from))
+    if (native !== null) return native(new Uint8Array(bytes.buffer, bytes.byteOffset + from, to - from), before)
   }
-  let crc = -1
+  let crc = ~before
   let i = from
   for (; i + 8 <= to; i += 8) crc = crcOfWord(crc ^ bytes.getInt32(i, true), 1_024) ^ crcOfWord(bytes.getInt32(i + 4, true), 0)
   if (i + 4 <= to) {
@@ -38,6 +43,11 @@ export function crc32(bytes: DataView, from: number, to: number): number {
   }
   for (; i < to; i += 1) crc = (table[(crc ^ bytes.getUint8(i)) & 255] as number) ^ (crc >>> 8)
   return ~crc >>> 0
+}
+
+/** Continues a checksum over some more bytes. */
+export function crcAfter(before: number, { buffer, byteOffset, length }: Uint8Array): number {
+  return crc32(new DataView(buffer, byteOffset, length), 0, length, before)
 }
 
 /** Looks up the four bytes of a word, in the four tables from index `at`. */

@@ -31,9 +31,10 @@ export class Replacement {
   private owed = 0
   private onFilled: (() => void) | null = null
 
-  constructor(private readonly disk: Disk) {
+  constructor(private readonly disk: Disk, hasCrc = false) {
     disk.remove(replacementName)
     this.file = new Appender(disk.open(replacementName, true))
+    if (hasCrc) this.file.keepCrc(0)
   }
 
   /**

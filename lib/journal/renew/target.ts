@@ -31,7 +31,7 @@ export class Target {
       throw refusal(`the target ${folder} is a file, or a link that leads to no folder`, 'Choose a new folder.')
     }
     if (!isNew) checkEmpty(folder)
-    const target = new Target(folder, await openJournal(folder, { durable: 'sync', waitMs: 0 }), isNew)
+    const target = new Target(folder, await openJournal(folder, { durable: 'sync', image: false, waitMs: 0 }), isNew)
     try {
       // Another renewal may have ended while this one waited for the lock.
       checkEmpty(folder)

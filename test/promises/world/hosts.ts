@@ -5,6 +5,7 @@ import { createStore, type Duplex, type Store } from '../../../index.js'
 import { Groups } from '../../../lib/groups/groups.js'
 import { createRooms, type RoomOptions, type Rooms } from '../../../lib/rooms/index.js'
 import { deviceWith } from './device.js'
+import { startFromImage } from './imaged-journal.js'
 import { journalsInMemory } from './journals.js'
 import { modes, type Role } from './modes.js'
 import type { Sort } from './sort.js'
@@ -66,7 +67,8 @@ export async function startPub(setting: Setting, label: string, given: HostOptio
 async function startStore(setting: Setting, label: string, role: Role, given: HostOptions): Promise<User> {
   const { sort, time, rooms: [room = ''], onError } = setting
   const options = await optionsOf(setting, label, role, given, room)
-  const store = createStore({ ...options, host: modes[sort.mode].hostOf(label), time: time.clock, now: given.now ?? time.date })
+  const all = { ...options, host: modes[sort.mode].hostOf(label), time: time.clock, now: given.now ?? time.date }
+  const store = sort.imagedCounters === undefined ? createStore(all) : await startFromImage(all, sort.imagedCounters, time)
   store.on('error', onError).on('filling', () => {})
   return {
     label,

@@ -14,6 +14,8 @@ export type Sort = {
   openRooms: number
   /** Whether users open their rooms through `createGroups`. */
   isDevice?: boolean
+  /** If set, each single store has a file journal, and starts from an image with these counters. */
+  imagedCounters?: readonly string[]
   /**
    * Starts the servers of one pub on an empty storage. The first user gets the first server, and so
    * on. Pass all real IO through `time.holdFor`. Default: one server with journals in memory.

@@ -1,0 +1,270 @@
+/**
+ * Keeps an *image* beside a journal's file: a disposable copy of the host's state at one position of
+ * the journal. A start loads the image, and replays only the entries after that position.
+ *
+ * 1. The journal is the only truth. An image is loaded only if the same code with the same options
+ *    wrote it, and the journal's bytes up to its position are unchanged. Otherwise the start is plain.
+ * 2. All checks come before the replica is touched, so a plain start is possible until then.
+ * 3. The host's state is copied in the turn that builds a complete batch, and the image's key follows
+ *    that batch directly. So the image says what the journal says up to the key.
+ * 4. A compaction first removes the image, and drops its key. Deleted values leave with it.
+ * 5. No failure of an image reaches the store. Only `debug` hears of it.
+ */
+import { isGossipError } from '../../base/errors.js'
+import { trace } from '../../base/trace.js'
+import { Names } from '../../protocol/log/names.js'
+import type { Each, Logging } from '../../protocol/persistence/journal.js'
+import type { JournalWriter } from '../../protocol/persistence/writer.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import type { Appender } from '../file/appender.js'
+import type { Disk } from '../file/disk.js'
+import type { ImageDraft, Images, Tail } from '../file/images.js'
+import { watched } from '../file/reading.js'
+import type { Bytes } from '../file/records.js'
+import { decodeBodies } from './bodies.js'
+import { Draft, removeQuietly } from './draft.js'
+import { commonKinds } from './encode.js'
+import { crcOfRange, imageName, ImageReader, partName, type Tie } from './image-file.js'
+import { loadImage } from './load.js'
+import type { Piece } from './pieces.js'
+import type { Extent, Schedule } from './schedule.js'
+import { stillOf } from './still.js'
+
+/** The free space is checked again after so many bytes were appended. */
+const spaceCheckBytes = 1 << 18
+
+export type ImageKeeperOptions = {
+  /** The option `image`. */
+  isOn: boolean
+  /** Identifies the running code; null if that is unknown. */
+  build: string | null
+  schedule: Schedule
+}
+
+type Host = { replica: Replica; fingerprint: Pick<Tie, 'build' | 'options'> }
+
+export class ImageKeeper implements Images {
+  /** The store's replica; null if it gets no images. `#whyInactive` then has the reason. */
+  #host: Host | null = null
+  #whyInactive = 'the journal belongs to no single store'
+  #logging: Logging = {}
+  /** The journal's file; null while it has none. */
+  #file: Appender | null = null
+  /** The tie of the image in the folder; null if there is none that fits the journal. */
+  #tie: Tie | null = null
+  #draft: Draft | null = null
+  /** Whether the next complete batch brings an image. */
+  #isAsked = false
+  /** Whether the folder may have files of an earlier process that are of no use. */
+  #hasLeftovers = true
+  #bytesUntilSpaceCheck = 0
+  #isClosing = false
+  /** A close ends a running scrub, and the writer then no longer says that it is due. */
+  #wasScrubDue = false
+
+  constructor(private readonly disk: Disk, private readonly options: ImageKeeperOptions) {
+    options.schedule.onWake = () => this.#review()
+  }
+
+  get isActive(): boolean {
+    return this.#host !== null
+  }
+
+  attach(replica: Replica, logging: Logging): void {
+    const { isOn, build, schedule } = this.options
+    this.#logging = logging
+    this.#host = null
+    if (!isOn) this.#whyInactive = 'the option image is false'
+    else if (build === null) this.#whyInactive = "this code is not the package's build for Node"
+    else if (!(replica.log.names instanceof Names)) this.#whyInactive = 'the store is from another copy of the package'
+    else {
+      this.#host = { replica, fingerprint: { build, options: optionsOf(replica) } }
+      schedule.rest(null)
+    }
+  }
+
+  load(journal: Bytes, each: Each, beforeRead: () => void): Tail | null {
+    const host = this.#host
+    this.#tie = null
+    const image = host === null ? this.#whyInactive : this.#read(journal, host, beforeRead)
+    if (host === null || typeof image === 'string') {
+      this.#trace('starts without an image', image)
+      return null
+    }
+    const { tie, tie: { position }, pieces } = image
+    const eachLater = this.#fill(host.replica, pieces, each)
+    this.#tie = tie
+    this.#trace('starts from an image', { cells: host.replica.log.size, tailBytes: journal.size - position.wholeBytes })
+    return { position, each: eachLater }
+  }
+
+  /** The replica cannot go back to a plain start from here. So after a bug, the next start must not try again. */
+  #fill(replica: Replica, pieces: readonly Piece[], each: Each): Each {
+    try {
+      return loadImage(replica, pieces, each)
+    } catch (error) {
+      if (!isGossipError(error)) removeQuietly(this.disk, imageName)
+      throw error
+    }
+  }
+
+  /** Returns the image with its bodies decoded, or the reason why it cannot be used. Changes nothing. */
+  #read(journal: Bytes, host: Host, beforeRead: () => void): { tie: Tie; pieces: Piece[] } | string {
+    const { replica, fingerprint: { build, options } } = host
+    try {
+      const file = this.disk.reader(imageName)
+      if (file === null) return 'there is none'
+      try {
+        const reader = new ImageReader(watched(file, beforeRead), journal)
+        const { tie } = reader
+        if (tie.build !== build) return 'another version wrote it'
+        if (tie.options !== options) return 'it was written with other limits, kinds or keys'
+        if (tie.crc !== crcOfRange(journal, 0, 0, tie.position.wholeBytes)) return 'the journal is damaged or has changed'
+        const pieces = [...reader.pieces()]
+        for (const piece of pieces) if (piece.type === 'bodies') decodeBodies(replica, piece)
+        return { tie, pieces }
+      } finally {
+        file.close()
+      }
+    } catch (error) {
+      return error instanceof Error ? error.message : String(error)
+    }
+  }
+
+  follow(file: Appender, journal: Bytes): void {
+    if (!this.isActive) return
+    file.keepCrc(crcOfRange(journal, this.#tie?.crc ?? 0, this.#tie?.position.wholeBytes ?? 0, file.bytes))
+    this.#file = file
+    // The first wait begins again, because the load may have taken long.
+    this.options.schedule.rest(null)
+  }
+
+  adopt(file: Appender): void {
+    this.#file = file
+    // The batch that was asked for may have come during the compaction.
+    this.#isAsked = false
+    this.#review()
+  }
+
+  draft(): ImageDraft | undefined {
+    const [host, writer, extent] = [this.#host, this.#writer, this.#extent]
+    if (!this.#isAsked || host === null || extent === null || writer?.hasCellCount !== true) return undefined
+    const { replica, fingerprint } = host
+    this.#isAsked = false
+    if (!this.#isClosing) this.options.schedule.rest(extent)
+    try {
+      const still = stillOf(replica, writer, writer.isScrubDue || this.#wasScrubDue)
+      this.#draft = new Draft(this.disk, replica, still, fingerprint, (outcome) => this.#endDraft(outcome))
+      return this.#draft
+    } catch (error) {
+      this.#trace('wrote no image', String(error))
+      return undefined
+    }
+  }
+
+  #endDraft(outcome: Tie | Error): void {
+    const isKept = !(outcome instanceof Error) && this.#draft?.isCurrent === true
+    this.#draft = null
+    if (isKept) this.#tie = outcome
+    if (outcome instanceof Error) this.#trace('wrote no image', outcome.message)
+    else this.#trace('wrote an image', { journalBytes: outcome.position.wholeBytes })
+    this.#review()
+  }
+
+  makeSpace(bytes: number): void {
+    if (this.#hasLeftovers) this.#removeLeftovers()
+    this.#bytesUntilSpaceCheck -= bytes
+    if (this.#bytesUntilSpaceCheck > 0 || (this.#tie === null && this.#draft === null)) return
+    this.#bytesUntilSpaceCheck = spaceCheckBytes
+    if (this.#hasSpace((this.#file?.bytes ?? 0) + bytes + spaceCheckBytes)) return
+    this.#trace('removes its image', 'the disk is nearly full')
+    this.discard()
+  }
+
+  /** This waits for the first write, because a store that refuses the journal must change nothing. */
+  #removeLeftovers(): void {
+    this.#hasLeftovers = false
+    removeQuietly(this.disk, partName)
+    if (this.#tie === null) removeQuietly(this.disk, imageName)
+  }
+
+  afterWrite(error: Error | null): void {
+    // The batch has failed, or went to a new file, so the draft's key was not stored.
+    if (this.#draft?.writing === null) this.#draft = null
+    // The disk may be full, and the retry can use the image's space.
+    if (isGossipError(error) && error.code === 'ERR_DISK') this.discard()
+    else this.#review()
+  }
+
+  discard(): void {
+    this.#tie = null
+    this.#isAsked = false
+    this.#draft?.giveUp()
+    for (const name of [imageName, partName]) removeQuietly(this.disk, name)
+  }
+
+  beforeClose(): void {
+    const { schedule } = this.options
+    const extent = this.#extent
+    this.#isClosing = true
+    this.#wasScrubDue = this.#writer?.isScrubDue === true
+    this.#isAsked = false
+    schedule.stop()
+    if (extent !== null && this.#draft === null && schedule.isDueAtClose(extent)) this.#ask(extent)
+  }
+
+  async close(): Promise<void> {
+    const { schedule } = this.options
+    const extent = this.#extent
+    this.#isClosing = true
+    schedule.stop()
+    if (extent === null || !schedule.canCloseWait(extent)) this.#draft?.giveUp()
+    await this.#draft?.writing
+  }
+
+  /** Asks for an image if one is due. */
+  #review(): void {
+    if (this.#isAsked || this.#isClosing || this.#draft !== null) return
+    const extent = this.#extent
+    if (extent !== null && this.options.schedule.isDue(extent)) this.#ask(extent)
+  }
+
+  #ask(extent: Extent): void {
+    const writer = this.#writer
+    if (writer === null || writer.failure !== null) return
+    // A compaction must still fit beside the image.
+    if (!this.#hasSpace(2 * extent.bytes + 2 * spaceCheckBytes)) {
+      this.#trace('wrote no image', 'the disk is nearly full')
+      if (!this.#isClosing) this.options.schedule.rest(extent)
+      return
+    }
+    this.#isAsked = true
+    // This makes the writer build a batch, even if the host is idle.
+    writer.keepOwner()
+  }
+
+  get #writer(): JournalWriter | null {
+    return this.#host?.replica.writer ?? null
+  }
+
+  get #extent(): Extent | null {
+    const [file, writer] = [this.#file, this.#writer]
+    if (file === null || writer === null) return null
+    return { entries: writer.size, tail: file.puts - (this.#tie?.position.puts ?? 0), bytes: file.bytes }
+  }
+
+  #hasSpace(bytes: number): boolean {
+    return (this.disk.free?.() ?? Infinity) >= bytes
+  }
+
+  #trace(step: string, detail: unknown): void {
+    trace({ host: this.#logging.host, debug: this.#logging.debug ?? undefined }, step, detail)
+  }
+}
+
+/** The options that decide how the bodies of an image are decoded and weighed, and which seals it holds. */
+function optionsOf(replica: Replica): string {
+  const { limits, signing } = replica
+  const kinds = commonKinds.filter((kind) => replica.knowsKind(kind))
+  return JSON.stringify([process.arch, kinds, Object.entries(limits).map(String), signing?.identity])
+}

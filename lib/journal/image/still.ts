@@ -1,0 +1,130 @@
+/**
+ * Copies all that an image needs of a host in one turn, so that the image can be encoded in many.
+ *
+ * The copy is called a *still*. It copies columns, and shares what never changes: bodies, texts,
+ * authors' ids and signatures.
+ */
+import type { UnconfirmedWrites } from '../../protocol/lives/unconfirmed-writes.js'
+import type { Change } from '../../protocol/log/change.js'
+import { CellBlock } from '../../protocol/log/cells.js'
+import type { Expire } from '../../protocol/log/expire-time.js'
+import { Texts } from '../../protocol/log/name-texts.js'
+import { NameBlock, Names } from '../../protocol/log/names.js'
+import { blockRows, type Block } from '../../protocol/log/rows.js'
+import { entriesOf, heldEntry } from '../../protocol/persistence/entries.js'
+import type { JournalWriter } from '../../protocol/persistence/writer.js'
+import type { Replica } from '../../protocol/replica/replica.js'
+import type { Signing } from '../../protocol/signed/signing.js'
+import type { SealField } from '../../protocol/wire/message.js'
+import type { KeyValue } from './pieces.js'
+
+/** The seals that the journal stores. The columns are by row, and the number 0 means none. */
+export type StillSeals = { numbers: Float64Array; places: Uint8Array; fields: Map<number, SealField | null> }
+
+/** What the journal stores of a name's `Expiry`. */
+export type StillExpiry = { row: number; expire: Expire; isEnded: boolean }
+
+/** The earlier contents of one life's unconfirmed cells. Those of one cell are neighbours in `earlier`. */
+export type StillWrites = Pick<UnconfirmedWrites, 'isOwn' | 'since' | 'publishedTo'> & { earlier: Change[] }
+
+export type Still = {
+  /** Read only the cells, and the kinds and texts of names. The copy has no expiries, indexes or hash table. */
+  readonly names: Names
+  /** The rows of the live cells, in order of arrival. */
+  readonly rows: Int32Array
+  /** The log's latest arrival. */
+  readonly end: number
+  readonly expiries: readonly StillExpiry[]
+  /** Null unless the store is signed. */
+  readonly seals: StillSeals | null
+  readonly unconfirmed: readonly StillWrites[]
+  /** All entries that the other fields do not cover. */
+  readonly entries: readonly KeyValue[]
+  readonly isScrubDue: boolean
+}
+
+/** Call it only when the journal is about to hold exactly the host's present state. */
+export function stillOf(replica: Replica, writer: JournalWriter, isScrubDue: boolean): Still {
+  const { log, own, signing } = replica
+  const rows = rowsByArrival(replica)
+  return {
+    names: copyOfNames(log.names),
+    rows,
+    end: log.end,
+    expiries: expiriesOf(log.names),
+    seals: signing && sealsOf(signing, rows, log.names.cells.blocks.length * blockRows),
+    unconfirmed: replica.unconfirmed?.records.map(copyOfWrites) ?? [],
+    entries: [...entriesOf(replica, false), ...writer.aside.entries, ...writer.visits, heldEntry(own, Infinity, own.series.size)],
+    isScrubDue
+  }
+}
+
+/** The further items of a cell's entry, as `SealJournal.itemsOf` returned them at the time of the still. */
+export function sealItemsOf({ numbers, places }: StillSeals, { row }: Change): string[] {
+  return numbers[row] === 0 ? [] : [`${numbers[row]}.${places[row]}`]
+}
+
+function copyOfWrites(writes: UnconfirmedWrites): StillWrites {
+  const { isOwn, since, publishedTo } = writes
+  return { isOwn, since, publishedTo, earlier: [...writes.everyEarlier()] }
+}
+
+function rowsByArrival({ log }: Replica): Int32Array {
+  const { cells } = log.names
+  const rows = new Int32Array(log.size)
+  let count = 0
+  for (const block of log.arrivals.ranks()) {
+    for (let i = 0; i < block.length; i += 1) {
+      const row = block.rowAt(i)
+      if (cells.rankIn(row, null) !== block.rankAt(i)) continue
+      rows[count] = row
+      count += 1
+    }
+  }
+  return rows
+}
+
+function copyOfNames(names: Names): Names {
+  const copy = new Names(names.key)
+  for (const block of names.cells.blocks) copy.cells.blocks.push(copyInto(new CellBlock(block.first, 0), block))
+  for (const block of names.blocks) {
+    const texts = Object.assign(new Texts(), block.texts, { strings: block.texts.strings?.slice() ?? null })
+    copy.blocks.push(Object.assign(copyInto(new NameBlock(block.first, 0), block), { texts, expiries: null, indexes: null }))
+  }
+  return copy
+}
+
+/** Finds the columns by itself, so that a new one cannot be forgotten. */
+function copyInto<B extends Block>(copy: B, block: B): B {
+  for (const [field, value] of Object.entries(block) as [string, unknown][]) {
+    const isColumn = Array.isArray(value) || value instanceof Int32Array
+    Reflect.set(copy, field, isColumn ? value.slice() : value)
+  }
+  return copy
+}
+
+function expiriesOf({ blocks }: Names): StillExpiry[] {
+  const found: StillExpiry[] = []
+  for (const { first, expiries } of blocks) {
+    expiries?.forEach((expiry, i) => {
+      if (expiry !== null) found.push({ row: first + i, expire: expiry.expire, isEnded: expiry.ended !== false })
+    })
+  }
+  return found
+}
+
+function sealsOf({ seals, identity }: Signing, rows: Int32Array, rowsMax: number): StillSeals {
+  const copy: StillSeals = { numbers: new Float64Array(rowsMax), places: new Uint8Array(rowsMax), fields: new Map() }
+  for (const row of rows) {
+    const seal = seals.at({ row })
+    if (seal === undefined) continue
+    if (!copy.fields.has(seal.number)) {
+      // The journal keeps no seals of the host's own identity.
+      if (seal.author.id.startsWith(identity)) continue
+      copy.fields.set(seal.number, seal.field)
+    }
+    copy.numbers[row] = seal.number
+    copy.places[row] = seals.placeOf({ row })
+  }
+  return copy
+}
