@@ -1,7 +1,7 @@
 /**
  * Stores the network of the row `social` in a journal, reads it, and serves it to pages.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
+import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as Main from '../../index.js'
@@ -11,7 +11,8 @@ import type * as Records from '../../lib/records/index.js'
 import type * as Signed from '../../lib/signed/index.js'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'
-import { measure, networkOf, people, screen, threadsOf, type Person, type Thread } from '../social/network.js'
+import { untilImaged } from '../images.js'
+import { measure, networkOf, people, screen, threadsOf, words, type Item, type Person, type Thread } from '../social/network.js'
 import type { Pub } from '../social/page.js'
 
 type Keys = Awaited<ReturnType<typeof Signed.createKeys>>
@@ -66,6 +67,24 @@ const deeds = {
     }
     await pub.close()
     return threadsOf(count, ids)
+  },
+
+  /** Runs the host as `measure` does, until it has an image of its whole journal. */
+  async image(): Promise<void> {
+    const { options } = await readKeys()
+    rmSync(join(journal, 'journal.image'), { force: true })
+    const store = createStore({ ...options, journal: await openJournal(journal) })
+    await untilImaged(journal)
+    await store.close()
+  },
+
+  /** Receives more posts from one person. The parent then kills this process, so they stay a tail after the image. */
+  async addTail(count: number): Promise<void> {
+    const { keys, options } = await readKeys()
+    const pub = createStore({ ...options, journal: await openJournal(journal) })
+    const items = Array.from({ length: count }, (_, i): Item => ({ type: 'post', at: Date.now() + i, text: words, tag: 'tail' }))
+    await publish(pub, keys[0], { name: 'Person 0', friends: [], items }, [], [])
+    await pub.settled({ disk: true })
   },
 
   async measure(threads: Thread[]): Promise<Record<string, number>> {

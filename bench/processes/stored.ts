@@ -6,6 +6,7 @@ import type * as Nodes from '../../lib/node/index.js'
 import { setTimeout } from 'node:timers/promises'
 import { built } from '../built.js'
 import { cpuMs, serve } from '../deeds.js'
+import { untilImaged } from '../images.js'
 
 const [system = '', host = ''] = process.argv.slice(2)
 
@@ -85,6 +86,7 @@ function cartOf(bytes: number): Session['cart'] {
 }
 
 let subject: Subject
+/** The number in the last name. After a restart it continues above the stored names. */
 let written = 0
 
 const namesOf = (prefix: string, count: number): string[] => Array.from({ length: count }, () => prefix + String(written += 1))
@@ -94,17 +96,23 @@ const deeds = {
   /** Loads a folder, or waits until Redis at that address has loaded its own. Returns the address. */
   async open(place: string, peer: string): Promise<string> {
     subject = await (system === 'ours' ? ours : redis)(place, peer)
+    written = await subject.size()
     return subject.address
   },
   async counters(count: number): Promise<void> {
-    for (let done = 0; done < count; done += countersAtOnce) await subject.count(namesOf('votes/', countersAtOnce))
+    for (let done = 0; done < count; done += countersAtOnce)
+      await subject.count(namesOf('votes/', Math.min(countersAtOnce, count - done)))
   },
   async sessions(count: number, bytes: number): Promise<void> {
     const cart = cartOf(bytes)
     for (let done = 0; done < count; done += sessionsAtOnce) {
-      await subject.write(namesOf('_server/session/', sessionsAtOnce).map((name, user) => [name, { user, cart }]))
+      await subject.write(
+        namesOf('_server/session/', Math.min(sessionsAtOnce, count - done)).map((name, user) => [name, { user, cart }])
+      )
     }
   },
+  /** Waits until our folder has an image. */
+  imaged: untilImaged,
   size: () => subject.size(),
   save: async () => void await subject.save()
 }

@@ -1,16 +1,17 @@
 /**
- * Measures a Scuttlebutt-like app of 300 people: in Node beside ssb-db2, and in Chromium. At the
- * smaller size, version 0.7.0 runs too.
+ * Measures a Scuttlebutt-like app of 300 people: in Node beside ssb-db2, and in Chromium. Version
+ * 0.8.0, which has no image, runs in Node too, and the pages of 0.7.0 run at the smaller size.
  */
 import { cpSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { openRelease } from '../../test/support/released.js'
+import { openRelease, type Version } from '../../test/support/released.js'
 import type { Bench } from '../bench.js'
 import { inChromium } from '../browser.js'
 import { root } from '../built.js'
 import { atMost, ratio, type Figure, type Outcome, type Verdict } from '../figures.js'
 import { inFolder } from '../folder.js'
+import type { Host } from '../host.js'
 import type { Deeds } from '../processes/social.js'
 import type { Thread } from '../social/network.js'
 import { measurePage } from '../social/page.js'
@@ -18,7 +19,9 @@ import { measurePage } from '../social/page.js'
 type Measured = { figures: Map<string, Figure>; notes: string[] }
 
 const today = fileURLToPath(root)
-const release = '0.7.0'
+const [release, pagesRelease] = ['0.8.0', '0.7.0'] as const
+/** Our start when the host was killed, and has received so many posts since its image. */
+const [killed, tailPosts] = ['ours after a kill', 700]
 const deadlineMs = 900_000
 const besideDb2 = [
   'a start, ms',
@@ -26,6 +29,7 @@ const besideDb2 = [
   'a further thread, ms',
   'the first hashtag, ms',
   'a further hashtag, ms',
+  'a start and both first views, ms',
   'heap, MB'
 ]
 
@@ -35,15 +39,14 @@ export async function social(bench: Bench): Promise<Outcome> {
   const small = bench.size(30_000, 3_000)
   const hasDb2 = bench.canRun('ssb-db2', 'ssb-db2')
   const hasChromium = inChromium(bench, ['pages']).length > 0
-  const { project, why } = openRelease(release)
-  if (why !== null) bench.remarks.push(`${release} is left out: ${why}`)
+  const [released, releasedPages] = [folderOf(bench, release), hasChromium ? folderOf(bench, pagesRelease) : undefined]
   const measured: Measured[] = []
   for (const count of [small, 10 * small]) {
     await inFolder(async (folder) => {
-      const size = new Size(bench, count, folder, count === small ? project?.path('') : undefined)
+      const size = new Size(bench, count, folder, released, count === small)
       await Promise.all([size.fill('ours'), hasDb2 && size.fill('ssb-db2')])
       measured.push(await size.measureNode())
-      if (hasChromium) measured.push(await size.measurePages())
+      if (hasChromium) measured.push(await size.measurePages(count === small ? releasedPages : undefined))
     })
   }
   const figures = new Map(measured.flatMap((one) => [...one.figures]))
@@ -56,6 +59,13 @@ export async function social(bench: Bench): Promise<Outcome> {
   }
 }
 
+/** The folder of a released package; undefined if it cannot be built here. */
+function folderOf(bench: Bench, version: Version): string | undefined {
+  const { project, why } = openRelease(version)
+  if (why !== null) bench.remarks.push(`${version} is left out: ${why}`)
+  return project?.path('')
+}
+
 /** The stored network at one size. `released` is the folder of the released package, if that is measured. */
 class Size {
   private readonly threads = new Map<string, Thread[]>()
@@ -64,7 +74,8 @@ class Size {
     private readonly bench: Bench,
     private readonly count: number,
     private readonly folder: string,
-    private readonly released: string | undefined
+    private readonly released: string | undefined,
+    private readonly isSmall: boolean
   ) {}
 
   async fill(system: string): Promise<void> {
@@ -74,22 +85,35 @@ class Size {
     await host.end()
   }
 
-  /** Each start has a new process. The release has no views, so it only starts. */
-  measureNode(): Promise<Measured> {
-    const systems = [...this.threads.keys()]
-    if (this.released !== undefined) {
-      cpSync(join(this.folder, 'ours'), join(this.folder, release), { recursive: true })
-      systems.push(release)
+  /** Each start has a new process. After a kill, only the start is measured. */
+  async measureNode(): Promise<Measured> {
+    if (this.released !== undefined) this.copyOurs(release, this.threads.get('ours') ?? [])
+    if (this.isSmall) this.copyOurs(killed, [])
+    await this.run('ours', (host) => host.do('image'))
+    if (this.isSmall) {
+      await this.run(killed, (host) => host.do('image'))
+      await this.run(killed, (host) => host.do('addTail', tailPosts))
     }
-    return this.interleaved(systems, this.released === undefined ? 1 : 3, async (system) => {
-      const host = await this.fork(system)
-      return host.do('measure', this.threads.get(system) ?? [])
+    return this.interleaved([...this.threads.keys()], this.isSmall ? 3 : 1, (system) => {
+      return this.run(system, (host) => host.do('measure', this.threads.get(system) ?? []))
     })
   }
 
-  measurePages(): Promise<Measured> {
-    const { released } = this
-    const pages = released === undefined ? ['a page'] : ['a page', `a page of ${release}`]
+  private copyOurs(system: string, threads: Thread[]): void {
+    cpSync(join(this.folder, 'ours'), join(this.folder, system), { recursive: true })
+    this.threads.set(system, threads)
+  }
+
+  /** Lets a new process do something, and then kills it. */
+  private async run<Result>(system: string, act: (host: Host<Deeds>) => Promise<Result>): Promise<Result> {
+    const host = await this.fork(system)
+    const result = await act(host)
+    await host.end()
+    return result
+  }
+
+  measurePages(released: string | undefined): Promise<Measured> {
+    const pages = released === undefined ? ['a page'] : ['a page', `a page of ${pagesRelease}`]
     return this.interleaved(pages, released === undefined ? 1 : 3, async (page) => {
       const pub = await (await this.fork('ours')).do('listen')
       if (page === 'a page') return measurePage(today, pub, this.threads.get('ours')?.[0])
@@ -117,12 +141,23 @@ function verdictsOf(figures: Map<string, Figure>, small: number): Verdict[] {
     const what = `${at(part.replace(/, \w+$/, ''), count)}: ours / ssb-db2`
     return ratio(what, get('ours', count, part), get('ssb-db2', count, part))
   }))
-  const gain = (what: string, now: string, before: string, part: string, aim: number): Verdict[] =>
-    ratio(`${what}: today / ${release}`, get(now, small, part), get(before, small, part), atMost(aim))
+  const inNode = (system: string, count: number, part: string, aim: number): Verdict[] => {
+    const what = `${at(part.replace(/, \w+$/, ''), count)}: ${system} / ${release}`
+    return ratio(what, get(system, count, part), get(release, count, part), atMost(aim))
+  }
+  const inPage = (what: string, part: string, aim: number): Verdict[] =>
+    ratio(
+      `${what}: today / ${pagesRelease}`,
+      get('a page', small, part),
+      get(`a page of ${pagesRelease}`, small, part),
+      atMost(aim)
+    )
   return [
     ...rival,
-    ...gain('a start in Node', 'ours', release, 'a start, ms', 0.7),
-    ...gain('a first sync in Chromium', 'a page', `a page of ${release}`, 'a first sync, ms', 0.33),
-    ...gain('a reload in Chromium', 'a page', `a page of ${release}`, 'a reload, ms', 0.5)
+    ...[small, 10 * small].flatMap((count) => inNode('ours', count, 'a start, ms', 0.15)),
+    ...inNode(killed, small, 'a start, ms', 0.25),
+    ...[small, 10 * small].flatMap((count) => inNode('ours', count, 'a start and the first thread, ms', 0.5)),
+    ...inPage('a first sync in Chromium', 'a first sync, ms', 0.33),
+    ...inPage('a reload in Chromium', 'a reload, ms', 0.5)
   ]
 }

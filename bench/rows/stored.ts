@@ -1,13 +1,16 @@
 /**
  * Measures data on a disk, beside Redis: the CPU of a restart, and of writing large values.
  */
-import { mkdirSync } from 'node:fs'
+import { mkdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Bench } from '../bench.js'
 import { atMost, plain, ratio, type Outcome } from '../figures.js'
 import { inFolder } from '../folder.js'
 import type { Host } from '../host.js'
 import type { Deeds } from '../processes/stored.js'
+
+/** The names that a killed host has written since its image, as a share of those in the image. */
+const tailShare = 1 / 50
 
 /** A writer, and the processes that keep its data. */
 type Keepers = {
@@ -58,7 +61,10 @@ const redisWith = (flags: string[]): Start => async (bench, folder, copies) => {
   }
 }
 
-/** Redis loads a snapshot, which is its fastest way to start. */
+/**
+ * Redis loads a snapshot, which is its fastest way to start. Ours starts three times: without an image,
+ * as after an upgrade; from an image of everything; and after a kill, with a fiftieth more names in the tail.
+ */
 export async function restart(bench: Bench): Promise<Outcome> {
   const [counters, sessions] = [bench.size(1_000_000, 100_000), bench.size(30_000, 3_000)]
   const [ofCounters, ofSessions] = [
@@ -67,32 +73,44 @@ export async function restart(bench: Bench): Promise<Outcome> {
   ]
   const { figures, notes } = await bench.interleaved(bench.present(['ours', 'Redis']), 'ms of CPU', async (system) => {
     const start = system === 'ours' ? startOurs : redisWith([])
-    const loadMsOf = (count: number, fill: (writer: Host<Deeds>) => Promise<void>) => inFolder(async (folder) => {
-      const first = await start(bench, folder, 1)
-      await fill(first.writer)
-      await first.writer.do('save')
-      await first.end()
-      const second = await start(bench, folder, 1)
-      await checkSize(second, count)
-      await second.end()
-      return second.loadMs
-    })
+    const loadsOf = (part: string, count: number, fill: (writer: Host<Deeds>, count: number) => Promise<void>) =>
+      inFolder(async (folder): Promise<Record<string, number>> => {
+        const loadMs = async (names: number, then?: (writer: Host<Deeds>) => Promise<void>): Promise<number> => {
+          const keepers = await start(bench, folder, 1)
+          await checkSize(keepers, names)
+          await then?.(keepers.writer)
+          await keepers.end()
+          return keepers.loadMs
+        }
+        await loadMs(0, (writer) => fill(writer, count).then(() => writer.do('save')))
+        if (system !== 'ours') return { [part]: await loadMs(count) }
+        const journal = join(folder, 'host0')
+        rmSync(join(journal, 'journal.image'), { force: true })
+        return {
+          [`${part}, without an image`]: await loadMs(count, (writer) => writer.do('imaged', journal)),
+          [part]: await loadMs(count, (writer) => fill(writer, count * tailShare)),
+          [`${part}, after a kill`]: await loadMs(count + count * tailShare)
+        }
+      })
     return {
-      [ofCounters]: await loadMsOf(counters, (writer) => writer.do('counters', counters)),
-      [ofSessions]: await loadMsOf(sessions, (writer) => writer.do('sessions', sessions, 2_000))
+      ...await loadsOf(ofCounters, counters, (writer, count) => writer.do('counters', count)),
+      ...await loadsOf(ofSessions, sessions, (writer, count) => writer.do('sessions', count, 2_000))
     }
   })
-  const toRedis = (part: string) =>
-    [`${part}: ours / Redis`, figures.get(`ours: ${part}`), figures.get(`Redis: ${part}`)] as const
+  const toRedis = (part: string, when = '') =>
+    [`${part}${when}: ours / Redis`, figures.get(`ours: ${part}${when}`), figures.get(`Redis: ${part}`)] as const
   return {
     row: 'restart',
     title: 'CPU to load what is on the disk',
     figures: [...figures.values()],
     notes,
     verdicts: [
-      ...ratio(...toRedis(ofCounters), atMost(2)),
-      ...ratio(...toRedis(ofSessions)),
-      ...plain(`${ofSessions}, ms`, figures.get(`ours: ${ofSessions}`), atMost(900))
+      ...ratio(...toRedis(ofCounters), atMost(0.5)),
+      ...ratio(...toRedis(ofSessions), atMost(1.5)),
+      ...[ofCounters, ofSessions].flatMap((part) => ratio(...toRedis(part, ', after a kill'))),
+      ...ratio(...toRedis(ofCounters, ', without an image'), atMost(2)),
+      ...ratio(...toRedis(ofSessions, ', without an image')),
+      ...plain(`${ofSessions}, without an image, ms`, figures.get(`ours: ${ofSessions}, without an image`), atMost(900))
     ]
   }
 }

@@ -6,7 +6,7 @@ import { quiet } from '../quiet.js'
 
 export const people = 300
 const [friendsEach, hashtags, dayMs] = [20, 50, 86_400_000]
-const words = 'and some ordinary words that fill a post to about the length of a short note, as people write them'
+export const words = 'and some ordinary words that fill a post to about the length of a short note, as people write them'
 
 /** The rows of a screen. */
 export const screen = 20
@@ -92,5 +92,10 @@ export async function measure(client: Client, threads: readonly Thread[]): Promi
   await quiet()
   globalThis.gc?.()
   const { heapUsed, external, rss } = process.memoryUsage()
-  return { ...start, ...thread, ...hashtag, 'heap, MB': (heapUsed + external) / 1e6, 'resident, MB': rss / 1e6 }
+  const untilThread = start['a start, ms'] + (thread['the first thread, ms'] ?? NaN)
+  const sums = {
+    'a start and the first thread, ms': untilThread,
+    'a start and both first views, ms': untilThread + (hashtag['the first hashtag, ms'] ?? NaN)
+  }
+  return { ...start, ...thread, ...hashtag, ...sums, 'heap, MB': (heapUsed + external) / 1e6, 'resident, MB': rss / 1e6 }
 }
