@@ -72,20 +72,8 @@ const lines: readonly Line[] = [
     ours: 'ours: 10,000 clients, ms until the last has one change',
     others: { 'Socket.IO': 'socket.io: 10,000 clients, ms until the last has one change' }
   },
-  {
-    what: 'CPU of a restart with a million counters',
-    row: 'restart',
-    unit: 'ms',
-    ours: 'ours: 1,000,000 counters',
-    others: { Redis: 'Redis: 1,000,000 counters' }
-  },
-  {
-    what: 'CPU of a restart with 30,000 sessions of 2 kB',
-    row: 'restart',
-    unit: 'ms',
-    ours: 'ours: 30,000 sessions of 2 kB',
-    others: { Redis: 'Redis: 30,000 sessions of 2 kB' }
-  },
+  ...ofRestart('a million counters', '1,000,000 counters'),
+  ...ofRestart('30,000 sessions of 2 kB', '30,000 sessions of 2 kB'),
   {
     what: 'CPU of all processes to write a session of 2 kB to two disks',
     row: 'values',
@@ -131,6 +119,13 @@ const lines: readonly Line[] = [
     others: { TinyBase: 'TinyBase at 300,000: CPU of the first window, ms', yjs: 'yjs at 300,000: CPU of the first window, ms' }
   },
   ofSocial('CPU of a start with 30,000 signed items of 300 people, until the newest 20 posts', 'ms', 'a start'),
+  {
+    what: 'The same after a kill, with 700 posts since the image',
+    row: 'social',
+    unit: 'ms',
+    ours: 'ours after a kill at 30,000: a start, ms'
+  },
+  { what: 'The same in version 0.8.0, which has no image', row: 'social', unit: 'ms', ours: '0.8.0 at 30,000: a start, ms' },
   ofSocial('CPU of the first thread after that start', 'ms', 'the first thread'),
   ofSocial('CPU of a further thread', 'ms', 'a further thread'),
   ofSocial('CPU of the first hashtag', 'ms', 'the first hashtag'),
@@ -149,6 +144,15 @@ const lines: readonly Line[] = [
 function ofPub(what: string, unit: string, users: string, part: string): Line {
   const subjectOf = (system: string): string => `${users} users: ${system}, ${part}`
   return { what, row: 'pub', unit, ours: subjectOf('ours'), others: { Hocuspocus: subjectOf('Hocuspocus') } }
+}
+
+function ofRestart(what: string, part: string): Line[] {
+  const line = (title: string, when: string): Line => ({ what: title, row: 'restart', unit: 'ms', ours: `ours: ${part}${when}` })
+  return [
+    { ...line(`CPU of a restart with ${what}, from [an image](restart.md)`, ''), others: { Redis: `Redis: ${part}` } },
+    line('The same after a kill, with 2 % more names since the image', ', after a kill'),
+    line('The same without an image, as after an upgrade', ', without an image')
+  ]
 }
 
 function ofSocial(what: string, unit: string, part: string, items = '30,000'): Line {

@@ -74,6 +74,7 @@ const deeds = {
     const { options } = await readKeys()
     rmSync(join(journal, 'journal.image'), { force: true })
     const store = createStore({ ...options, journal: await openJournal(journal) })
+    await records(store, 'post/').newest(screen).ready()
     await untilImaged(journal)
     await store.close()
   },

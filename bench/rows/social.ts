@@ -139,7 +139,8 @@ function verdictsOf(figures: Map<string, Figure>, small: number): Verdict[] {
   const get = (system: string, count: number, part: string) => figures.get(`${at(system, count)}: ${part}`)
   const rival = [small, 10 * small].flatMap((count) => besideDb2.flatMap((part) => {
     const what = `${at(part.replace(/, \w+$/, ''), count)}: ours / ssb-db2`
-    return ratio(what, get('ours', count, part), get('ssb-db2', count, part))
+    const aim = count === small && part === 'a start, ms' ? atMost(1) : undefined
+    return ratio(what, get('ours', count, part), get('ssb-db2', count, part), aim)
   }))
   const inNode = (system: string, count: number, part: string, aim: number): Verdict[] => {
     const what = `${at(part.replace(/, \w+$/, ''), count)}: ${system} / ${release}`

@@ -15,7 +15,13 @@ export class Buckets<Label> {
   /** The keys of a bucket. They are valid until it changes. */
   get(label: Label): Keys {
     const bucket = this.#buckets.get(label)
-    return bucket instanceof Order ? bucket : new Order(bucket)
+    return bucket instanceof Order ? bucket : new Order(bucket === undefined ? [] : [[...bucket]])
+  }
+
+  /** Fills an empty bucket with chunks of sorted keys. */
+  load(label: Label, chunks: string[][]): void {
+    const order = new Order(chunks)
+    this.#buckets.set(label, order.size > fewMax ? order : chunks.flat())
   }
 
   add(label: Label, key: string): void {
@@ -25,7 +31,7 @@ export class Buckets<Label> {
     if (bucket[index] === key) return
     // Unlike `push`, `concat` reserves no space.
     const keys = bucket.slice(0, index).concat(key, bucket.slice(index))
-    this.#buckets.set(label, keys.length > fewMax ? new Order(keys) : keys)
+    this.#buckets.set(label, keys.length > fewMax ? new Order([keys]) : keys)
   }
 
   /** Returns whether the bucket had the key. */

@@ -25,7 +25,7 @@ export class IdIndex implements Finder, Watcher {
 
   keysOf(id: FieldKey): Keys {
     const stored = typeof id === 'string' ? this.list.find(id) : undefined
-    return new Order(stored?.key === undefined || this.reader.read(stored) === undefined ? [] : [stored.key])
+    return new Order(stored?.key === undefined || this.reader.read(stored) === undefined ? [] : [[stored.key]])
   }
 
   complete(): void {

@@ -3,7 +3,7 @@
  *
  * Only `load` and `follow` may throw, and only what reading the journal without an image would.
  */
-import type { Each, Logging } from '../../protocol/persistence/journal.js'
+import type { Each, JournalImage, Logging } from '../../protocol/persistence/journal.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Appender } from './appender.js'
 import type { Position } from './reading.js'
@@ -21,7 +21,7 @@ export interface ImageDraft {
   write(position: Position, crc: number): void
 }
 
-export interface Images {
+export interface Images extends JournalImage {
   /** Whether images are written. Each file of the journal must then keep its CRC. */
   readonly isActive: boolean
   /** Call with the empty replica of a store that is about to load the journal. */
@@ -43,8 +43,6 @@ export interface Images {
   afterWrite(error: Error | null): void
   /** Removes the image, and gives up the next one. Call before a compaction begins. */
   discard(): void
-  /** Call before the writer's last batches, which may then bring an image. */
-  beforeClose(): void
   /** Resolves when no file of the image is open. */
   close(): Promise<void>
 }

@@ -1,60 +1,175 @@
 /**
- * Encodes and decodes the bodies of an image's cells.
+ * Encodes the bodies of an image's cells, and decodes each when it is first read.
  *
- * Each body is one item:
+ * A body is stored in one of three ways:
  *
- *     a number               a counter of integers that has only gone up
- *     a string, or null      the text of a register; its stamp is the next one in `stamps`
- *     [kind, part, JSON]     any other body, which its kind validates as if it came from the journal
- *
- * Every value becomes a string of its own, so it frees its memory when it is overwritten.
+ * - A counter that is a number stays in the block's column.
+ * - Any other body of a common kind is *frozen*: it stays UTF-8 in a *run*, together with the bodies
+ *   of its neighbours. A start makes no object or string for it.
+ * - The body of any other kind is decoded at the start, because the app's options may now refuse it.
  */
-import { registers, Written } from '../../protocol/kinds/register.js'
 import type { Kind } from '../../protocol/kinds/kind.js'
+import { registers, Written } from '../../protocol/kinds/register.js'
+import type { CellBlock, FrozenBodies } from '../../protocol/log/cells.js'
+import { offsetOf } from '../../protocol/log/rows.js'
 import type { Replica } from '../../protocol/replica/replica.js'
-import type { BodiesPiece } from './pieces.js'
+import type { CellsPiece, Emit, RunPiece } from './pieces.js'
 
-type OtherBody = [kind: string, part: string, json: string]
+export type Kinds = Pick<Replica, 'kind'>
 
-export function noBodies(): BodiesPiece {
-  return { type: 'bodies', items: [], stamps: [] }
-}
+/** The kinds that most cells have. No option of an app changes how they decode, apart from `limits`. */
+export const commonKinds: readonly string[] = ['counter', 'register', 'set']
 
-/** Adds a body to a piece. Returns the number of characters that it takes. */
-export function addBody({ items, stamps }: BodiesPiece, kind: Kind, part: string, body: unknown): number {
-  if (typeof body === 'number' && kind.kind === 'counter') {
-    items.push(body)
-    return 0
+/** A run ends after so many characters, so that decoding the rest of one is a short pause. */
+const runCharsMax = 1 << 18
+
+/** In `RunPiece.stamps`, a body that is no register's value has this minus its index in `commonKinds`. */
+const firstKindMark = -1
+
+/** Collects the bodies of one block after the other. */
+export class BodyEncoder {
+  /** The highest stamp among the registers. */
+  stampMax = 0
+  #column: CellsPiece['bodies'] = []
+  #others: CellsPiece['others'] = []
+  /** The run that is being filled. */
+  #texts: string[] = []
+  #stamps: number[] = []
+  #chars = 0
+  /** The row of the next body. */
+  #row = 0
+
+  constructor(private readonly emit: Emit) {}
+
+  /** Adds the body of the next row. Returns the number of characters that it takes. */
+  add(kind: Kind, part: string, body: unknown): number {
+    const kindIndex = commonKinds.indexOf(kind.kind)
+    const isNumber = typeof body === 'number' && kind.kind === 'counter'
+    const written = body instanceof Written && kind.kind === registers.kind ? body : null
+    const text = isNumber ? '' : written?.text ?? kind.encodeText?.(body) ?? JSON.stringify(kind.encode(body, part))
+    if (kindIndex < 0) this.#others.push([this.#column.length, kind.kind, text])
+    this.#column.push(isNumber ? body : undefined)
+    this.stampMax = Math.max(this.stampMax, written?.stamp ?? 0)
+    this.#addToRun(kindIndex < 0 ? '' : text, written?.text == null ? firstKindMark - kindIndex : written.stamp)
+    return text.length
   }
-  if (body instanceof Written && kind.kind === registers.kind) {
-    items.push(body.text)
-    stamps.push(body.stamp)
-    return body.text?.length ?? 0
+
+  /** Ends a block, and returns the bodies that are in no run. */
+  endBlock(): Pick<CellsPiece, 'bodies' | 'others'> {
+    const block = { bodies: this.#column, others: this.#others }
+    this.#endRun()
+    this.#column = []
+    this.#others = []
+    return block
   }
-  const json = kind.encodeText?.(body) ?? JSON.stringify(kind.encode(body, part))
-  items.push([kind.kind, part, json] satisfies OtherBody)
-  return json.length
+
+  #addToRun(text: string, stamp: number): void {
+    this.#texts.push(text)
+    this.#stamps.push(stamp)
+    this.#chars += text.length
+    this.#row += 1
+    if (this.#chars >= runCharsMax) this.#endRun()
+  }
+
+  #endRun(): void {
+    const texts = this.#texts
+    if (this.#chars > 0) {
+      const starts = new Uint32Array(texts.length + 1)
+      texts.forEach((text, i) => (starts[i + 1] = (starts[i] as number) + Buffer.byteLength(text)))
+      this.emit({ type: 'run', row: this.#row - texts.length, stamps: Float64Array.from(this.#stamps), starts })
+      this.emit(Buffer.from(texts.join('')))
+    }
+    this.#texts = []
+    this.#stamps = []
+    this.#chars = 0
+  }
 }
 
 /**
- * Replaces the items of a piece by their bodies.
+ * Decodes the bodies of a block that are not of a common kind, and puts them into its column.
  *
  * @throws Error if a kind refuses a body, as the option `numbers` may after the app has changed.
  */
-export function decodeBodies(replica: Pick<Replica, 'kind'>, { items, stamps }: BodiesPiece): void {
-  let nextStamp = 0
-  for (let i = 0; i < items.length; i += 1) {
-    const item = items[i] as number | string | null | OtherBody
-    if (typeof item === 'number') continue
-    if (typeof item === 'string' || item === null) {
-      items[i] = new Written(stamps[nextStamp] as number, item)
-      nextStamp += 1
-    } else items[i] = decodeOther(replica.kind(item[0]), item)
+export function decodeOthers(kinds: Kinds, { bodies, others, parts }: CellsPiece): void {
+  for (const [i, kind, text] of others) bodies[i] = decode(kinds.kind(kind), parts?.[i] ?? '', text)
+}
+
+function decode(kind: Kind, part: string, text: string): unknown {
+  const body = kind.decodeText === undefined ? kind.decode(JSON.parse(text), part) : kind.decodeText(text, part)
+  if (body === undefined) throw new Error(`it holds a ${kind.kind} that this store does not allow`)
+  return body
+}
+
+/** The frozen bodies of some neighbouring cells. It never changes. */
+class Run {
+  /** The indexes of its cells in their block, without `to`. */
+  readonly from: number
+  readonly to: number
+
+  constructor(private readonly kinds: Kinds, private readonly piece: RunPiece, readonly bytes: Buffer) {
+    this.from = offsetOf(piece.row)
+    this.to = this.from + piece.stamps.length
+  }
+
+  bytesAt(i: number): number {
+    return this.#startOf(i + 1) - this.#startOf(i)
+  }
+
+  /** Decodes a body, which shares no memory with the run. */
+  bodyAt(i: number, { parts }: CellBlock): unknown {
+    const stamp = this.piece.stamps[i - this.from] as number
+    const text = this.bytes.toString('utf8', this.#startOf(i), this.#startOf(i + 1))
+    if (stamp > firstKindMark) return new Written(stamp, text)
+    return decode(this.kinds.kind(commonKinds[firstKindMark - stamp] as string), parts?.[i] ?? '', text)
+  }
+
+  #startOf(i: number): number {
+    return this.piece.starts[i - this.from] as number
   }
 }
 
-function decodeOther(kind: Kind, [, part, json]: OtherBody): unknown {
-  const body = kind.decodeText === undefined ? kind.decode(JSON.parse(json), part) : kind.decodeText(json, part)
-  if (body === undefined) throw new Error(`it holds a ${kind.kind} that this store does not allow`)
-  return body
+/**
+ * Decodes the frozen bodies of one block when they are read.
+ *
+ * The log also reads each body that it overwrites or drops. Once half of a run's bytes were read, the
+ * rest is decoded too, and the run is freed. So values that are gone do not stay in memory.
+ */
+export class FrozenBlock implements FrozenBodies {
+  /** The bytes that were read of each run. */
+  readonly #runs = new Map<Run, number>()
+
+  constructor(private readonly kinds: Kinds, private readonly block: CellBlock) {}
+
+  addRun(piece: RunPiece, bytes: Buffer): void {
+    this.#runs.set(new Run(this.kinds, piece, bytes), 0)
+  }
+
+  thaw(i: number): unknown {
+    const { block, block: { bodies } } = this
+    const run = runAt(this.#runs.keys(), i)
+    // The row was cleared, or is new.
+    if (run === undefined || bodies[i] !== undefined) return bodies[i]
+    const readBytes = (this.#runs.get(run) as number) + run.bytesAt(i)
+    bodies[i] = run.bodyAt(i, block)
+    this.#runs.set(run, readBytes)
+    if (2 * readBytes >= run.bytes.length) this.#free(run)
+    return bodies[i]
+  }
+
+  /** Returns the present runs for a copy of the block. Reading them changes nothing. */
+  copyFor(copy: CellBlock): FrozenBodies {
+    const runs = [...this.#runs.keys()]
+    return { thaw: (i) => runAt(runs, i)?.bodyAt(i, copy) }
+  }
+
+  #free(run: Run): void {
+    const { block, block: { bodies } } = this
+    for (let i = run.from; i < run.to; i += 1) if (bodies[i] === undefined) bodies[i] = run.bodyAt(i, block)
+    this.#runs.delete(run)
+  }
+}
+
+function runAt(runs: Iterable<Run>, i: number): Run | undefined {
+  for (const run of runs) if (run.from <= i && i < run.to) return run
+  return undefined
 }

@@ -3,13 +3,13 @@
  */
 import { sliceSteps } from '../../base/slices.js'
 import { unforeseenKey } from '../../host/core/random-ids.js'
-import type { Replica } from '../../protocol/replica/replica.js'
 import type { Disk } from '../file/disk.js'
 import type { ImageDraft } from '../file/images.js'
 import type { Position } from '../file/reading.js'
+import type { Kinds } from './bodies.js'
 import { Encoder } from './encode.js'
 import { imageName, ImageWriter, newKey, partName, type Tie } from './image-file.js'
-import type { Piece } from './pieces.js'
+import type { Emit, Piece } from './pieces.js'
 import type { Still } from './still.js'
 
 /** Gets the tie of an image that is in place, or the reason why none was written. */
@@ -23,7 +23,7 @@ export class Draft implements ImageDraft {
 
   constructor(
     private readonly disk: Disk,
-    private readonly kinds: Pick<Replica, 'kind'>,
+    private readonly kinds: Kinds,
     private readonly still: Still,
     private readonly fingerprint: Pick<Tie, 'build' | 'options'>,
     private readonly onEnd: OnEnd
@@ -55,18 +55,24 @@ export class Draft implements ImageDraft {
     this.disk.rename(partName, imageName)
   }
 
-  /** Each slice of the work becomes one frame. Other tasks run while that is written. */
+  /** Each slice of the work is written before the next begins. Other tasks run meanwhile. */
   async #writePieces(file: ImageWriter): Promise<void> {
     const pieces: Piece[] = []
-    let steps = 0
-    for (const cost of new Encoder(this.kinds, this.still, unforeseenKey(), (piece) => pieces.push(piece)).run()) {
-      steps += cost
-      if (steps < sliceSteps) continue
-      steps = 0
+    const runs: Buffer[] = []
+    const emit: Emit = (piece) => void (Buffer.isBuffer(piece) ? runs.push(piece) : pieces.push(piece))
+    const flush = async (): Promise<void> => {
+      for (const run of runs.splice(0)) await file.addRun(run)
       await file.add(pieces.splice(0))
       this.#checkCurrent()
     }
-    await file.add(pieces)
+    let steps = 0
+    for (const cost of new Encoder(this.kinds, this.still, unforeseenKey(), emit).run()) {
+      steps += cost
+      if (steps < sliceSteps) continue
+      steps = 0
+      await flush()
+    }
+    await flush()
   }
 
   #checkCurrent(): void {

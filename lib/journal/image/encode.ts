@@ -13,37 +13,39 @@ import type { Kind } from '../../protocol/kinds/kind.js'
 import type { Author } from '../../protocol/log/author.js'
 import type { CellBlock } from '../../protocol/log/cells.js'
 import { noRow, type Change } from '../../protocol/log/change.js'
-import { latest, type Expire } from '../../protocol/log/expire-time.js'
+import { latest, momentOf, type Expire } from '../../protocol/log/expire-time.js'
 import { groupIn, Names, type Group, type NameBlock } from '../../protocol/log/names.js'
+import { RankIndex } from '../../protocol/log/rank-index.js'
 import { blockRows, offsetOf } from '../../protocol/log/rows.js'
 import { cellKey, contentOf, earlierKeys, nameKey, sealKey, type ContentSource } from '../../protocol/persistence/entries.js'
 import { weightOf } from '../../protocol/replica/quota.js'
-import type { Replica } from '../../protocol/replica/replica.js'
 import { isRemoval } from '../../protocol/signed/footprints.js'
-import { addBody, noBodies } from './bodies.js'
+import { BodyEncoder, commonKinds, type Kinds } from './bodies.js'
+import { encodeKeys, type Contents } from './encode-keys.js'
 import type { CellsPiece, Emit, KeyValue } from './pieces.js'
 import { sealItemsOf, type Still, type StillWrites } from './still.js'
-
-/** The kinds whose cells may be ordinary. */
-export const commonKinds: readonly string[] = ['counter', 'register', 'set']
 
 /** The costs in the steps of base/slices.ts. They include encrypting the piece. */
 const [cellSteps, entrySteps, blockSteps, charsPerStep] = [2, 3, 200, 128]
 
-type Kinds = Pick<Replica, 'kind'>
-
-type AuthorSum = { readonly index: number; ordinaryBytes: number }
+type AuthorSum = { readonly index: number; readonly series: RankIndex<Change>; ordinaryBytes: number }
 
 export class Encoder {
   readonly #table: Names
   readonly #authors = new Map<Author, AuthorSum>()
   /** The latest `expire` among the cells of a name, by its row in the new table. */
   readonly #latestExpires = new Map<number, Expire>()
+  /** The rows of the new table's names that have an expiry. */
+  readonly #expiring = new Set<number>()
+  readonly #arrivals: RankIndex<Change>
+  /** For each row of the new table, the cell's row in the still. */
+  readonly #oldRows: Int32Array
   readonly #contents: ContentSource
+  readonly #bodies: BodyEncoder
   /** What is collected for the next piece of each type. */
   #entries: KeyValue[] = []
-  #bodies = noBodies()
   #special: number[] = []
+  #uncounted: number[] = []
   #seals: CellsPiece['seals'] = null
   #cellCount = 0
   /** The work since the last pause. */
@@ -53,6 +55,9 @@ export class Encoder {
   constructor(private readonly kinds: Kinds, private readonly still: Still, hashKey: HashKey, private readonly emit: Emit) {
     const { seals } = still
     this.#table = new Names(hashKey)
+    this.#arrivals = this.#newIndex(null)
+    this.#oldRows = new Int32Array(still.rows.length)
+    this.#bodies = new BodyEncoder(emit)
     this.#contents = {
       kind: (name) => kinds.kind(name),
       signing: seals && { journal: { itemsOf: (cell) => sealItemsOf(seals, cell) } }
@@ -68,6 +73,13 @@ export class Encoder {
     if (offsetOf(this.#cellCount) > 0) this.#emitCells()
     yield* this.#forEach(still.expiries, ({ row, expire, isEnded }) => this.#addExpiry(row, expire, isEnded))
     yield* this.#forEach(still.seals?.fields ?? [], ([number, field]) => this.#addEntry([sealKey(number), JSON.stringify(field)]))
+    yield* this.#emitRanks(null, this.#arrivals)
+    for (const { index, series } of this.#authors.values()) yield* this.#emitRanks(index, series)
+    const contents: Contents = {
+      bodyAt: (row) => still.names.cells.bodyIn(this.#oldRows[row] as number),
+      hasExpiry: ({ row }) => this.#expiring.has(row)
+    }
+    for (const scope of still.scopes) yield* encodeKeys(table, contents, scope, this.emit)
     const groups = new Map([...table.groups.values()].map((group, index) => [group, index]))
     yield* this.#forEach(table.blocks, (block) => this.#emitNames(block, groups))
     yield* this.#forEach(table.hashTable.segments.entries(), ([index, { depth, size, slots }]) => {
@@ -79,10 +91,12 @@ export class Encoder {
       authors: [...this.#authors].map(([{ id }, { ordinaryBytes }]) => ({ id, ordinaryBytes })),
       groups: [...groups.keys()],
       end: still.end,
+      stampMax: this.#bodies.stampMax,
       hashKey: table.key,
       segments: table.hashTable.segments.length,
       hasServerName: table.hasServerName,
-      isScrubDue: still.isScrubDue
+      isScrubDue: still.isScrubDue,
+      isTidy: still.isTidy
     })
   }
 
@@ -94,13 +108,11 @@ export class Encoder {
     yield this.#endPortion()
   }
 
-  /** Emits the collected entries and bodies. Returns the work since the last call. */
+  /** Emits the collected entries. Returns the work since the last call. */
   #endPortion(): number {
     const steps = this.#steps
     if (this.#entries.length > 0) this.emit({ type: 'entries', entries: this.#entries })
-    if (this.#bodies.items.length > 0) this.emit(this.#bodies)
     this.#entries = []
-    this.#bodies = noBodies()
     this.#steps = 0
     return steps
   }
@@ -125,41 +137,50 @@ export class Encoder {
     // A start restores events after all other cells, and gives them to the event buffer.
     if (kindName === eventKind || kind.fleeting === true) return this.#addEntry([cellKey(cell), contentOf(this.#contents, cell)])
     const name = this.#table.find(kindName, text) ?? this.#table.add(kindName, text)
-    const i = offsetOf(this.#cellCount)
+    const row = this.#cellCount
+    const i = offsetOf(row)
     this.#cellCount += 1
-    name.add(author, part).write(cell.seq, expire, null, this.#cellCount, 0)
+    this.#oldRows[row] = cell.row
+    name.add(author, part).write(cell.seq, expire, null, row + 1, 0)
+    this.#arrivals.add(row, row + 1)
     if (expire !== null) this.#latestExpires.set(name.row, latest(this.#latestExpires.get(name.row) ?? null, expire))
-    this.#countCell(kind, cell, i)
-    this.#addSeal(cell, i)
-    this.#steps += cellSteps + (text.length + part.length + addBody(this.#bodies, kind, part, body)) / charsPerStep
+    this.#countCell(kind, cell, body, row)
+    this.#addSeal(cell)
+    this.#steps += cellSteps + (text.length + part.length + this.#bodies.add(kind, part, body)) / charsPerStep
     if (i === blockRows - 1) this.#emitCells()
   }
 
-  /** An author's first cell is special, because a signed store begins the identity's share with it. */
-  #countCell(kind: Kind, cell: Change, i: number): void {
-    const sum = this.#authors.get(cell.author)
-    if (sum === undefined) this.#authors.set(cell.author, { index: this.#authors.size, ordinaryBytes: 0 })
-    if (sum !== undefined && this.isOrdinary(kind, cell)) sum.ordinaryBytes += weightOf(kind, cell)
-    else this.#special.push(i)
+  /** An author's first cell is not ordinary, because a signed store begins the identity's share with it. */
+  #countCell(kind: Kind, { author, seq, name, part, expire }: Change, body: unknown, row: number): void {
+    const known = this.#authors.get(author)
+    const sum = known ?? { index: this.#authors.size, series: this.#newIndex(author), ordinaryBytes: 0 }
+    if (known === undefined) this.#authors.set(author, sum)
+    sum.series.add(row, seq)
+    const isOrdinary = known !== undefined && this.isOrdinary(kind, body)
+    if (isOrdinary) sum.ordinaryBytes += weightOf(kind, { name, part, body })
+    else this.#uncounted.push(offsetOf(row))
+    // In a signed store, every lasting cell has the expiry "never", and its name has none.
+    const isLasting = this.still.seals === null ? expire === null : momentOf(expire) === Infinity
+    if (!isOrdinary || !isLasting) this.#special.push(offsetOf(row))
   }
 
   /**
-   * Whether `Replica.put` does no more for a cell than to store it, count its bytes and witness its
-   * stamp. A start then skips that work. If you add a step to `put`, see `countSpecial` in load.ts.
+   * Whether `Replica.put` does no more for a cell than to store it, count its bytes, witness its stamp
+   * and schedule its expiry. A start then need not decode the body. If you add a step to `put`, see
+   * `countBlock` in load.ts.
    */
-  private isOrdinary(kind: Kind, { expire, body }: Change): boolean {
+  private isOrdinary(kind: Kind, body: unknown): boolean {
     if (!commonKinds.includes(kind.kind) || kind instanceof UnknownKind) return false
     if ((kind.mentions?.(body).size ?? 0) > 0) return false
-    // In a signed store, every lasting cell has the expiry "never", and its name has none.
-    return this.still.seals === null ? expire === null : expire === 0 && !isRemoval(kind, body)
+    return this.still.seals === null || !isRemoval(kind, body)
   }
 
-  #addSeal({ row }: Change, i: number): void {
+  #addSeal({ row }: Change): void {
     const { seals } = this.still
     if (seals === null) return
-    this.#seals ??= { numbers: new Float64Array(blockRows), places: new Uint8Array(blockRows) }
-    this.#seals.numbers[i] = seals.numbers[row] as number
-    this.#seals.places[i] = seals.places[row] as number
+    this.#seals ??= { numbers: [], places: [] }
+    this.#seals.numbers.push(seals.numbers[row] || undefined)
+    this.#seals.places.push(seals.places[row] as number)
   }
 
   /** The cells of most names say all about their expiry. The others need their entry. */
@@ -167,6 +188,7 @@ export class Encoder {
     const { kind, text } = this.still.names.at(oldRow)
     const name = this.#table.find(kind, text)
     const isImplied = name !== undefined && name.twin === undefined && !isEnded && this.#latestExpires.get(name.row) === expire
+    if (name !== undefined) this.#expiring.add(name.row)
     this.#steps += 1
     if (!isImplied) this.#addEntry([nameKey({ kind, text }), JSON.stringify(isEnded ? [expire] : expire)])
   }
@@ -186,12 +208,27 @@ export class Encoder {
       nexts: nexts && dense(used, (i) => nexts[i] ?? noRow),
       parts: parts && dense(used, (i) => parts[i] ?? ''),
       expires: expires && dense(used, (i) => expires[i] ?? null),
+      ...this.#bodies.endBlock(),
       special: this.#special,
+      uncounted: this.#uncounted,
       seals: this.#seals
     })
     this.#special = []
+    this.#uncounted = []
     this.#seals = null
     this.#steps += blockSteps
+  }
+
+  *#emitRanks(author: number | null, index: RankIndex<Change>): Work {
+    for (const { length, row, rows, rank, ranks } of index.blocks) {
+      const [denseRows, denseRanks] = [rows, ranks].map((column) => column && dense(length, (i) => column[i] as number))
+      this.emit({ type: 'ranks', author, block: { length, row, rows: denseRows ?? null, rank, ranks: denseRanks ?? null } })
+      yield entrySteps + (rows === null && ranks === null ? 0 : length / 8)
+    }
+  }
+
+  #newIndex(author: Author | null): RankIndex<Change> {
+    return new RankIndex<Change>(this.#table.cells, author, () => {})
   }
 
   #emitNames(block: NameBlock, groups: ReadonlyMap<Group, number>): void {

@@ -2,10 +2,11 @@
  * Writes and reads the file of an image.
  *
  *     position   6 bytes: where the journal has the record with the key
- *     frames     each: its length in 4 bytes, a value as V8 serializes it in AES-256-GCM, and the tag
+ *     frames     each: its length in 4 bytes, its type in 1 byte, its content in AES-256-GCM, and the tag
  *
- * The first frame is the `Tie`, each later one a list of pieces, and the last one null. A frame's
- * offset is its nonce, so frames cannot be moved. The tags show any damage, so the file needs no sync.
+ * A frame holds the bytes of a run, or a value as V8 serializes it. The first value is the `Tie`, each
+ * later one a list of pieces, and the last one null. A frame's offset is its nonce, so frames cannot be
+ * moved. The tags show any damage, so the file needs no sync.
  *
  * Each image has a new key, which only a record `s` of the journal holds. Every compaction drops that
  * record, also in releases that know no images. So deleted values cannot be read from a leftover image.
@@ -21,7 +22,8 @@ export const imageName = 'journal.image'
 /** An image that is being written. It must never be `journal.new`, which a compaction renames to `journal`. */
 export const partName = 'journal.image.part'
 
-const [positionBytes, lengthBytes, nonceBytes, tagBytes] = [6, 4, 12, 16]
+const [positionBytes, lengthBytes, headBytes, nonceBytes, tagBytes] = [6, 4, 5, 12, 16]
+const [valueType, runType] = [0, 1]
 const cipherName = 'aes-256-gcm'
 
 /** The size of one read while a CRC is computed. */
@@ -29,6 +31,9 @@ const chunkBytes = 1 << 18
 
 /** What must be true for an image to be loaded. `crc` covers the journal up to `position`. */
 export type Tie = { build: string; options: string; position: Position; crc: number }
+
+/** The pieces of an image, and the bytes of each of its runs. */
+export type Content = { pieces: Piece[]; runs: Buffer[] }
 
 /** These modules are loaded on first use, because a small store never needs them. */
 const crypto = () => process.getBuiltinModule('node:crypto')
@@ -53,19 +58,28 @@ export class ImageWriter {
     await this.add(tie)
   }
 
-  /** Adds a frame. Null ends the image. */
+  /** Adds a value. Null ends the image. */
   async add(value: Tie | readonly Piece[] | null): Promise<void> {
     const serializer = new (v8().Serializer)()
     serializer.writeHeader()
     serializer.writeValue(value)
-    const cipher = crypto().createCipheriv(cipherName, Buffer.from(this.key, 'hex'), bytesOf(this.#at, nonceBytes))
-    const encrypted = cipher.update(serializer.releaseBuffer())
-    cipher.final()
-    for (const bytes of [bytesOf(encrypted.length, lengthBytes), encrypted, cipher.getAuthTag()]) await this.#append(bytes)
+    await this.#addFrame(valueType, serializer.releaseBuffer())
+  }
+
+  async addRun(bytes: Buffer): Promise<void> {
+    await this.#addFrame(runType, bytes)
   }
 
   close(): void {
     this.#file.close()
+  }
+
+  async #addFrame(type: number, content: Buffer): Promise<void> {
+    const head = Buffer.concat([bytesOf(content.length, lengthBytes), Uint8Array.of(type)])
+    const cipher = crypto().createCipheriv(cipherName, Buffer.from(this.key, 'hex'), bytesOf(this.#at, nonceBytes))
+    const encrypted = cipher.setAAD(head).update(content)
+    cipher.final()
+    for (const bytes of [head, encrypted, cipher.getAuthTag()]) await this.#append(bytes)
   }
 
   async #append(bytes: Uint8Array): Promise<void> {
@@ -86,13 +100,21 @@ export class ImageReader {
     this.tie = this.#next() as Tie
   }
 
-  *pieces(): Generator<Piece, void, undefined> {
-    for (let frame = this.#next(); frame !== null; frame = this.#next()) yield* frame as Piece[]
+  /** Reads all that follows the tie. */
+  content(): Content {
+    const content: Content = { pieces: [], runs: [] }
+    for (let frame = this.#next(); frame !== null; frame = this.#next()) {
+      if (Buffer.isBuffer(frame)) content.runs.push(frame)
+      else for (const piece of frame as Piece[]) content.pieces.push(piece)
+    }
+    return content
   }
 
   #next(): unknown {
     const decipher = crypto().createDecipheriv(cipherName, this.#key, bytesOf(this.#at, nonceBytes))
-    const length = this.#take(lengthBytes).readUInt32LE()
+    const head = this.#take(headBytes)
+    const [length, type] = [head.readUInt32LE(), head[lengthBytes]]
+    decipher.setAAD(head)
     const frame = this.#take(length + tagBytes)
     const decrypted = decipher.update(frame.subarray(0, length))
     try {
@@ -100,6 +122,7 @@ export class ImageReader {
     } catch (cause) {
       throw new Error('it is damaged, or belongs to another journal', { cause })
     }
+    if (type === runType) return decrypted
     const deserializer = new (v8().Deserializer)(decrypted)
     deserializer.readHeader()
     return deserializer.readValue()

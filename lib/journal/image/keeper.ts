@@ -12,8 +12,9 @@
  */
 import { isGossipError } from '../../base/errors.js'
 import { trace } from '../../base/trace.js'
-import { Names } from '../../protocol/log/names.js'
+import { Names, type Name } from '../../protocol/log/names.js'
 import type { Each, Logging } from '../../protocol/persistence/journal.js'
+import type { Sorter } from '../../protocol/persistence/sorter.js'
 import type { JournalWriter } from '../../protocol/persistence/writer.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Appender } from '../file/appender.js'
@@ -21,13 +22,13 @@ import type { Disk } from '../file/disk.js'
 import type { ImageDraft, Images, Tail } from '../file/images.js'
 import { watched } from '../file/reading.js'
 import type { Bytes } from '../file/records.js'
-import { decodeBodies } from './bodies.js'
+import { commonKinds, decodeOthers } from './bodies.js'
 import { Draft, removeQuietly } from './draft.js'
-import { commonKinds } from './encode.js'
-import { crcOfRange, imageName, ImageReader, partName, type Tie } from './image-file.js'
+import type { Scope } from './encode-keys.js'
+import { crcOfRange, imageName, ImageReader, partName, type Content, type Tie } from './image-file.js'
 import { loadImage } from './load.js'
-import type { Piece } from './pieces.js'
 import type { Extent, Schedule } from './schedule.js'
+import type { Shortcuts } from './shortcuts.js'
 import { stillOf } from './still.js'
 
 /** The free space is checked again after so many bytes were appended. */
@@ -53,6 +54,9 @@ export class ImageKeeper implements Images {
   /** The tie of the image in the folder; null if there is none that fits the journal. */
   #tie: Tie | null = null
   #draft: Draft | null = null
+  /** Null unless the host has started from an image. */
+  #shortcuts: Shortcuts | null = null
+  readonly #scopes: Scope[] = []
   /** Whether the next complete batch brings an image. */
   #isAsked = false
   /** Whether the folder may have files of an earlier process that are of no use. */
@@ -86,30 +90,33 @@ export class ImageKeeper implements Images {
   load(journal: Bytes, each: Each, beforeRead: () => void): Tail | null {
     const host = this.#host
     this.#tie = null
+    this.#shortcuts = null
     const image = host === null ? this.#whyInactive : this.#read(journal, host, beforeRead)
     if (host === null || typeof image === 'string') {
       this.#trace('starts without an image', image)
       return null
     }
-    const { tie, tie: { position }, pieces } = image
-    const eachLater = this.#fill(host.replica, pieces, each)
+    const { tie, tie: { position }, content } = image
+    const eachLater = this.#fill(host.replica, content, each)
     this.#tie = tie
     this.#trace('starts from an image', { cells: host.replica.log.size, tailBytes: journal.size - position.wholeBytes })
     return { position, each: eachLater }
   }
 
   /** The replica cannot go back to a plain start from here. So after a bug, the next start must not try again. */
-  #fill(replica: Replica, pieces: readonly Piece[], each: Each): Each {
+  #fill(replica: Replica, content: Content, each: Each): Each {
     try {
-      return loadImage(replica, pieces, each)
+      const loaded = loadImage(replica, content, each)
+      this.#shortcuts = loaded.shortcuts
+      return loaded.each
     } catch (error) {
       if (!isGossipError(error)) removeQuietly(this.disk, imageName)
       throw error
     }
   }
 
-  /** Returns the image with its bodies decoded, or the reason why it cannot be used. Changes nothing. */
-  #read(journal: Bytes, host: Host, beforeRead: () => void): { tie: Tie; pieces: Piece[] } | string {
+  /** Returns the image, or the reason why it cannot be used. Changes nothing. */
+  #read(journal: Bytes, host: Host, beforeRead: () => void): { tie: Tie; content: Content } | string {
     const { replica, fingerprint: { build, options } } = host
     try {
       const file = this.disk.reader(imageName)
@@ -120,15 +127,25 @@ export class ImageKeeper implements Images {
         if (tie.build !== build) return 'another version wrote it'
         if (tie.options !== options) return 'it was written with other limits, kinds or keys'
         if (tie.crc !== crcOfRange(journal, 0, 0, tie.position.wholeBytes)) return 'the journal is damaged or has changed'
-        const pieces = [...reader.pieces()]
-        for (const piece of pieces) if (piece.type === 'bodies') decodeBodies(replica, piece)
-        return { tie, pieces }
+        const content = reader.content()
+        for (const piece of content.pieces) if (piece.type === 'cells') decodeOthers(replica, piece)
+        return { tie, content }
       } finally {
         file.close()
       }
     } catch (error) {
       return error instanceof Error ? error.message : String(error)
     }
+  }
+
+  doubtfulNames(): Name[] | undefined {
+    return this.#shortcuts?.doubtfulNames()
+  }
+
+  scan(prefix: string, sorter: Sorter): Iterable<Name[]> | undefined {
+    const isKnown = this.#scopes.some((one) => one.prefix === prefix && one.sorter.naming.offset === sorter.naming.offset)
+    if (!isKnown) this.#scopes.push({ prefix, sorter })
+    return this.#shortcuts?.scan(prefix, sorter)
   }
 
   follow(file: Appender, journal: Bytes): void {
@@ -153,7 +170,7 @@ export class ImageKeeper implements Images {
     this.#isAsked = false
     if (!this.#isClosing) this.options.schedule.rest(extent)
     try {
-      const still = stillOf(replica, writer, writer.isScrubDue || this.#wasScrubDue)
+      const still = stillOf(replica, writer, this.#scopes, writer.isScrubDue || this.#wasScrubDue)
       this.#draft = new Draft(this.disk, replica, still, fingerprint, (outcome) => this.#endDraft(outcome))
       return this.#draft
     } catch (error) {

@@ -4,6 +4,8 @@
  * The replica is then as if it had read the entries of a compacted journal. The rest of the start
  * (persistence/restore.ts) does not know of the image. test/journal/image/twins.test.ts compares
  * every field of the two.
+ *
+ * This file writes the fields of the log's tables directly. Methods for that would be in every page's bundle.
  */
 import { Written } from '../../protocol/kinds/register.js'
 import type { Author } from '../../protocol/log/author.js'
@@ -14,19 +16,25 @@ import type { Expire } from '../../protocol/log/expire-time.js'
 import type { Log } from '../../protocol/log/log.js'
 import { Segment } from '../../protocol/log/name-hash-table.js'
 import type { Group, NameBlock, Names } from '../../protocol/log/names.js'
-import { blockBits, offsetOf } from '../../protocol/log/rows.js'
+import { RankEntries, type RankIndex } from '../../protocol/log/rank-index.js'
+import { blockBits, offsetOf, type Block } from '../../protocol/log/rows.js'
 import { nameKey } from '../../protocol/persistence/entries.js'
 import type { Each } from '../../protocol/persistence/journal.js'
 import type { Replica } from '../../protocol/replica/replica.js'
-import type { BodiesPiece, CellsPiece, NamesPiece, Piece, SegmentPiece, SummaryPiece } from './pieces.js'
+import { FrozenBlock } from './bodies.js'
+import type { Content } from './image-file.js'
+import type { CellsPiece, NamesPiece, Piece, RanksPiece, RunPiece, SegmentPiece, SummaryPiece } from './pieces.js'
+import { Shortcuts } from './shortcuts.js'
+
+/** `each` must get the journal's later entries. */
+export type Loaded = { each: Each; shortcuts: Shortcuts }
 
 /**
- * Loads an image whose bodies are decoded, and passes its entries to `each`. Returns the function
- * that must get the journal's later entries.
+ * Loads an image, and passes its entries to `each`. Call `decodeOthers` for its cells first.
  *
  * @throws GossipError `ERR_JOURNAL` from `each`, if the store refuses the journal's owner.
  */
-export function loadImage(replica: Replica, pieces: readonly Piece[], each: Each): Each {
+export function loadImage(replica: Replica, { pieces, runs }: Content, each: Each): Loaded {
   const { log } = replica
   const summary = pieces.at(-1) as SummaryPiece
   const blocks = ofType(pieces, 'cells')
@@ -35,17 +43,22 @@ export function loadImage(replica: Replica, pieces: readonly Piece[], each: Each
   if (owner !== undefined) each(...owner)
   const authors = summary.authors.map(({ id }) => log.meet(id) as Author)
   for (const piece of blocks) loadCells(log, piece, authors)
+  ofType(pieces, 'run').forEach((piece, i) => loadRun(replica, piece, runs[i] as Buffer))
+  for (const piece of ofType(pieces, 'ranks')) loadRanks(authors[piece.author ?? -1]?.series ?? log.arrivals, piece)
   // Some entries store their arrival, and a plain start sorts by it. So new ones must get higher numbers.
-  log.end = summary.end
-  loadBodies(replica, ofType(pieces, 'bodies'))
+  log.raiseEnd(summary.end)
   loadNames(log.names, ofType(pieces, 'names'), summary)
   loadHashTable(log.names, ofType(pieces, 'segment'), summary)
   summary.authors.forEach(({ ordinaryBytes }, i) => replica.quota.countBytes(authors[i] as Author, ordinaryBytes))
   blocks.forEach((piece, b) => countBlock(replica, piece, b << blockBits))
+  replica.kind('register').witness?.(new Written(summary.stampMax, null))
+  loadSeals(replica, blocks)
   if (summary.isScrubDue) replica.erasures.note()
-  const eachLater = withImpliedExpiries(log.names, each)
+  const shortcuts = new Shortcuts(replica, log.size, summary.isTidy)
+  for (const piece of pieces) if (piece.type === 'scope' || piece.type === 'keys') shortcuts.addSorted(piece)
+  const eachLater = watchingRemovals(log.names, shortcuts, each)
   for (const [key, value] of entries) eachLater(key, value)
-  return eachLater
+  return { each: eachLater, shortcuts }
 }
 
 function ofType<Type extends Piece['type']>(pieces: readonly Piece[], type: Type): Extract<Piece, { type: Type }>[] {
@@ -53,9 +66,15 @@ function ofType<Type extends Piece['type']>(pieces: readonly Piece[], type: Type
 }
 
 /** Takes so many rows of a table, and returns their block. All earlier blocks must be full. */
-function takeBlock<B>(table: { take(): number; blocks: B[] }, used: number): B {
-  for (let i = 0; i < used; i += 1) table.take()
-  return table.blocks.at(-1) as B
+function takeBlock<B extends Block>(table: { take(): number; blocks: B[] }, used: number): B {
+  table.take()
+  const block = table.blocks.at(-1) as B
+  if (used === 1) return block
+  // The table takes the last row itself, and so notices if the block is full.
+  while (block.capacity < used) block.grow()
+  block.used = used - 1
+  table.take()
+  return block
 }
 
 /** Gives a column one slot for each row of its block, as `newColumn` does. */
@@ -64,7 +83,6 @@ function sized<Item>(column: Item[] | null, { capacity }: CellBlock | NameBlock)
   return column
 }
 
-/** Appends a block of cells without their bodies, and indexes them. */
 function loadCells(log: Log, piece: CellsPiece, authors: readonly Author[]): void {
   const block = takeBlock(log.names.cells, piece.used)
   block.author = authors[piece.author] as Author
@@ -76,26 +94,20 @@ function loadCells(log: Log, piece: CellsPiece, authors: readonly Author[]): voi
   block.nexts = sized(piece.nexts, block)
   block.parts = piece.parts
   block.expires = piece.expires
-  block.bodies.length = block.capacity
-  for (let i = 0; i < block.used; i += 1) {
-    const { series } = block.authors?.[i] ?? block.author
-    log.arrivals.add(block.first + i, block.arrival + i)
-    series.add(block.first + i, block.seqs?.[i] ?? block.seq + i)
-  }
+  block.bodies = sized(piece.bodies, block) as unknown[]
 }
 
-function loadBodies(replica: Replica, pieces: readonly BodiesPiece[]): void {
-  const { blocks } = replica.log.names.cells
-  const registers = replica.kind('register')
-  let row = 0
-  for (const { items, stamps } of pieces) {
-    for (let i = 0; i < items.length; i += 1) {
-      const { bodies } = blocks[(row + i) >> blockBits] as CellBlock
-      bodies[offsetOf(row + i)] = items[i]
-    }
-    row += items.length
-    if (stamps.length > 0) registers.witness?.(new Written(Math.max(...stamps), null))
-  }
+function loadRun(replica: Replica, piece: RunPiece, bytes: Buffer): void {
+  const block = replica.log.names.cells.blocks[piece.row >> blockBits] as CellBlock
+  const frozen = block.frozen instanceof FrozenBlock ? block.frozen : new FrozenBlock(replica, block)
+  frozen.addRun(piece, bytes)
+  block.frozen = frozen
+}
+
+function loadRanks(index: RankIndex<Change>, { block }: RanksPiece): void {
+  index.blocks.push(Object.assign(new RankEntries(), block))
+  index.size += block.length
+  index.entries += block.length
 }
 
 function loadNames(names: Names, pieces: readonly NamesPiece[], { groups, hasServerName }: SummaryPiece): void {
@@ -124,8 +136,7 @@ function indexOf({ cells }: Names, rows: Int32Array): CellIndex {
 function loadHashTable(names: Names, pieces: readonly SegmentPiece[], summary: SummaryPiece): void {
   const segments = new Array<Segment>(summary.segments)
   for (const { index, depth, size, slots } of pieces) {
-    const segment = new Segment(depth, slots.length / 2)
-    segment.slots.set(slots)
+    const segment = new Segment(depth, slots.length / 2, slots)
     segment.size = size
     for (let i = index; i < segments.length; i += 1 << depth) segments[i] = segment
   }
@@ -133,47 +144,59 @@ function loadHashTable(names: Names, pieces: readonly SegmentPiece[], summary: S
   names.hashTable.segments = segments
 }
 
-/** Does the bookkeeping for the block of cells that begins at the row `first`. */
-function countBlock(replica: Replica, { used, special, seals }: CellsPiece, first: number): void {
-  for (const i of special) countSpecial(replica, replica.log.names.cells.at(first + i))
-  if (seals === null) return
-  for (let i = 0; i < used; i += 1) {
-    const number = seals.numbers[i] as number
-    if (number > 0) replica.signing?.journal.loadPlace(first + i, number, seals.places[i] as number)
+/**
+ * Does what `Replica.put` and `CellLoader` do for new cells after the log has stored them, in the block
+ * that begins at the row `first`.
+ */
+function countBlock(replica: Replica, { special, uncounted }: CellsPiece, first: number): void {
+  const isUncounted = new Set(uncounted)
+  for (const i of special) {
+    const cell = replica.log.names.cells.at(first + i)
+    if (isUncounted.has(i)) countCell(replica, cell)
+    else replica.signing?.expiry.put(cell)
+    replica.lifetimes.extend(cell.name, cell.expire, cell)
   }
 }
 
-/** Does what `Replica.put` and `CellLoader` do for a new cell, after the log has stored it. */
-function countSpecial(replica: Replica, cell: Change): void {
-  const { author, name, part, expire, body } = cell
+function countCell(replica: Replica, cell: Change): void {
+  const { author, name, part, body } = cell
   const kind = replica.kind(name.kind)
   replica.quota.count(kind, author, name.text, part, undefined, body)
   if (kind.mentions !== undefined) replica.mentions.replace(undefined, kind.mentions(body))
   kind.witness?.(body)
   replica.signing?.put(cell)
-  replica.lifetimes.extend(name, expire, cell)
+}
+
+function loadSeals({ signing }: Replica, blocks: readonly CellsPiece[]): void {
+  if (signing === null) return
+  // `concat` is many times as fast as `flat`.
+  signing.journal.numbers = signing.journal.numbers.concat(...blocks.map(({ seals }) => seals?.numbers ?? []))
+  signing.journal.places = signing.journal.places.concat(...blocks.map(({ seals }) => seals?.places ?? []))
 }
 
 /**
- * An image leaves out the entry of an expiry that the name's cells imply. If a later entry removes
- * one of those cells, the returned function passes the omitted entry to `each` first.
+ * Returns a function that passes entries to `each`, and prepares for those that remove a cell.
+ *
+ * An image leaves out the entry of an expiry that the name's cells imply. If one of those cells is
+ * removed, the omitted entry is passed first.
  */
-function withImpliedExpiries(names: Names, each: Each): Each {
+function watchingRemovals(names: Names, shortcuts: Shortcuts, each: Each): Each {
   const implied = names.blocks.map(({ expiries }) => expiries?.map((expiry): Expire => expiry?.expire ?? null))
-  if (implied.every((expires) => expires === undefined)) return each
   const passed = new Set<string>()
-  const passImplied = (cellKey: string): void => {
+  const beforeRemoval = (cellKey: string): void => {
     const [kind, text] = JSON.parse(cellKey.slice(1)) as [string, string]
     const name = names.find(kind, text)
-    const expire = name && implied[name.row >> blockBits]?.[offsetOf(name.row)]
-    const key = nameKey({ kind, text })
+    if (name === undefined) return
+    shortcuts.noteRemoval(name)
+    const expire = implied[name.row >> blockBits]?.[offsetOf(name.row)]
+    const key = nameKey(name)
     if (expire == null || passed.has(key)) return
     passed.add(key)
     each(key, JSON.stringify(expire))
   }
   return (key, value) => {
     if (key[0] === 'n') passed.add(key)
-    else if (key[0] === 'c' && value === null) passImplied(key)
+    else if (key[0] === 'c' && value === null) beforeRemoval(key)
     each(key, value)
   }
 }

@@ -10,19 +10,32 @@
  */
 import type { HashKey } from '../../base/siphash.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
+import type { RankEntries } from '../../protocol/log/rank-index.js'
 
-export type Piece = EntriesPiece | BodiesPiece | CellsPiece | NamesPiece | SegmentPiece | SummaryPiece
+export type Piece =
+  | EntriesPiece
+  | RunPiece
+  | CellsPiece
+  | RanksPiece
+  | NamesPiece
+  | SegmentPiece
+  | ScopePiece
+  | KeysPiece
+  | SummaryPiece
 
-/** Receives the next piece of an image. */
-export type Emit = (piece: Piece) => void
+/** Receives the next piece of an image, or the bytes of the next run. */
+export type Emit = (piece: Piece | Buffer) => void
 
 export type KeyValue = readonly [key: string, value: string]
 
 /** Entries of the journal. The first entry of an image is the owner's. */
 export type EntriesPiece = { type: 'entries'; entries: KeyValue[] }
 
-/** The bodies of the next cells. See bodies.ts. */
-export type BodiesPiece = { type: 'bodies'; items: unknown[]; stamps: number[] }
+/**
+ * The frozen bodies of the cells from `row` on (bodies.ts). `starts` says where each begins in the run's
+ * bytes, and where the last one ends. `stamps` has the stamp of a register's value, or marks another kind.
+ */
+export type RunPiece = { type: 'run'; row: number; stamps: Float64Array; starts: Uint32Array }
 
 /** The next `CellBlock`. An author is an index into `SummaryPiece.authors`. */
 export type CellsPiece = {
@@ -36,10 +49,23 @@ export type CellsPiece = {
   nexts: number[] | null
   parts: string[] | null
   expires: Expire[] | null
-  /** The indexes of the cells that need more than their bytes counted. See `isOrdinary` in encode.ts. */
+  /** The bodies that are numbers, and undefined for all others. */
+  bodies: unknown[]
+  /** The bodies that are not of a common kind. */
+  others: [i: number, kind: string, text: string][]
+  /** The indexes of the cells that are not ordinary (encode.ts), or that expire. */
   special: number[]
-  /** In a signed store: the number of each cell's seal, or 0 if the journal has none, and the cell's place in it. */
-  seals: { numbers: Float64Array; places: Uint8Array } | null
+  /** The indexes of those special cells that are not ordinary. */
+  uncounted: number[]
+  /** In a signed store: the number of each cell's seal if the journal has it, and the cell's place in it. */
+  seals: { numbers: (number | undefined)[]; places: number[] } | null
+}
+
+/** The next block of a `RankIndex`: of an author's series, or of the log's arrivals if `author` is null. */
+export type RanksPiece = {
+  type: 'ranks'
+  author: number | null
+  block: Pick<RankEntries, 'length' | 'row' | 'rows' | 'rank' | 'ranks'>
 }
 
 /** The next `NameBlock`. A group is an index into `SummaryPiece.groups`. */
@@ -59,6 +85,15 @@ export type NamesPiece = {
 /** A segment of the names' hash table. `index` is the first of its places in the list of segments. */
 export type SegmentPiece = { type: 'segment'; index: number; depth: number; size: number; slots: Int32Array }
 
+/** A prefix that the app has scanned for records. `unsorted` are the rows of its names that have no key in the image. */
+export type ScopePiece = { type: 'scope'; prefix: string; offset: number; unsorted: Int32Array }
+
+/** Some sort keys in their order, and the rows of their cells. */
+export type KeyChunk = { keys: string[]; rows: number[] }
+
+/** The next keys of a list of the last scope. */
+export type KeysPiece = KeyChunk & { type: 'keys'; list: string }
+
 /** The last piece. */
 export type SummaryPiece = {
   type: 'summary'
@@ -67,9 +102,13 @@ export type SummaryPiece = {
   groups: { kind: string; twinKind: string | null; hash: number; size: number }[]
   /** No entry of the journal up to the image stores a higher arrival. */
   end: number
+  /** The highest stamp among the registers. */
+  stampMax: number
   hashKey: HashKey
   segments: number
   hasServerName: boolean
   /** Whether the journal still holds values that were deleted or have expired. */
   isScrubDue: boolean
+  /** Whether no superseded cell was waiting to be dropped. */
+  isTidy: boolean
 }

@@ -33,7 +33,7 @@ const hourMs = 3_600_000
 const restMsMin = 5_000
 
 /** The wait after an image, by its size. It keeps images under 3 % of a core. */
-const [restMsPerEntry, restMsPerByte] = [0.25, 1 / 2_000]
+const [restMsPerEntry, restMsPerByte] = [1, 1 / 2_000]
 
 /** A close waits only for an image up to this size. */
 const [closingEntriesMax, closingBytesMax] = [50_000, 32_000_000]

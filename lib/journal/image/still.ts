@@ -16,6 +16,8 @@ import type { JournalWriter } from '../../protocol/persistence/writer.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Signing } from '../../protocol/signed/signing.js'
 import type { SealField } from '../../protocol/wire/message.js'
+import { FrozenBlock } from './bodies.js'
+import type { Scope } from './encode-keys.js'
 import type { KeyValue } from './pieces.js'
 
 /** The seals that the journal stores. The columns are by row, and the number 0 means none. */
@@ -40,11 +42,15 @@ export type Still = {
   readonly unconfirmed: readonly StillWrites[]
   /** All entries that the other fields do not cover. */
   readonly entries: readonly KeyValue[]
+  /** The prefixes that the app has scanned for records. */
+  readonly scopes: readonly Scope[]
   readonly isScrubDue: boolean
+  /** Whether no superseded cell is waiting to be dropped. */
+  readonly isTidy: boolean
 }
 
 /** Call it only when the journal is about to hold exactly the host's present state. */
-export function stillOf(replica: Replica, writer: JournalWriter, isScrubDue: boolean): Still {
+export function stillOf(replica: Replica, writer: JournalWriter, scopes: readonly Scope[], isScrubDue: boolean): Still {
   const { log, own, signing } = replica
   const rows = rowsByArrival(replica)
   return {
@@ -55,7 +61,9 @@ export function stillOf(replica: Replica, writer: JournalWriter, isScrubDue: boo
     seals: signing && sealsOf(signing, rows, log.names.cells.blocks.length * blockRows),
     unconfirmed: replica.unconfirmed?.records.map(copyOfWrites) ?? [],
     entries: [...entriesOf(replica, false), ...writer.aside.entries, ...writer.visits, heldEntry(own, Infinity, own.series.size)],
-    isScrubDue
+    scopes: [...scopes],
+    isScrubDue,
+    isTidy: replica.dropQueue.isEmpty
   }
 }
 
@@ -86,12 +94,17 @@ function rowsByArrival({ log }: Replica): Int32Array {
 
 function copyOfNames(names: Names): Names {
   const copy = new Names(names.key)
-  for (const block of names.cells.blocks) copy.cells.blocks.push(copyInto(new CellBlock(block.first, 0), block))
+  for (const block of names.cells.blocks) copy.cells.blocks.push(copyOfCells(block))
   for (const block of names.blocks) {
     const texts = Object.assign(new Texts(), block.texts, { strings: block.texts.strings?.slice() ?? null })
     copy.blocks.push(Object.assign(copyInto(new NameBlock(block.first, 0), block), { texts, expiries: null, indexes: null }))
   }
   return copy
+}
+
+function copyOfCells(block: CellBlock): CellBlock {
+  const copy = copyInto(new CellBlock(block.first, 0), block)
+  return Object.assign(copy, { frozen: block.frozen instanceof FrozenBlock ? block.frozen.copyFor(copy) : null })
 }
 
 /** Finds the columns by itself, so that a new one cannot be forgotten. */

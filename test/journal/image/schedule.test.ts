@@ -60,7 +60,7 @@ test('a close waits for no image above 50,000 entries or 32 MB', (t) => {
 })
 
 test('the wait after an image grows with its entries and its bytes', (t) => {
-  for (const [entries, bytes, waitMs] of [[1e6, 0, 250_000], [1_000, 1e9, 500_250]] as const) {
+  for (const [entries, bytes, waitMs] of [[1e6, 0, 1_000_000], [1_000, 1e9, 501_000]] as const) {
     const clock = new Clock()
     const schedule = new PacedSchedule(clock)
     const extent = { entries, tail: entries, bytes }

@@ -49,16 +49,21 @@ const bugs: [name: string, seed: number, right: RegExp, wrong: string][] = [
   ['names of servers go unnoticed', unsigned, /\.hasServerName = hasServerName/, '.hasServerName = false'],
   ['the still shares its columns', unsigned, /isColumn \?/, 'false ?'],
   ['an ended expiry counts as implied', unsigned, /&& !isEnded &&/, '&&'],
-  ['a due scrub is forgotten', unsigned, /if \(summary\w*\.isScrubDue\)/, 'if (false)'],
+  ['a due scrub is forgotten', 4, /if \(summary\w*\.isScrubDue\)/, 'if (false)'],
   ['earlier contents are left out', alone, /earlier: \[\.\.\.\w+\.everyEarlier\(\)\]/, 'earlier: []'],
-  ['removals count as ordinary cells', signed, /=== 0 && !isRemoval\(/, '=== 0 && Boolean('],
-  ['cells lose their place in a seal', signed, /, seals\w*\.places\[i\]\)/, ', 0)']
+  ['removals count as ordinary cells', signed, /seals === null \|\| !isRemoval\(/, 'seals === null || Boolean('],
+  ['cells lose their place in a seal', signed, /\.places\.push\(seals\w*\.places\[row\]\)/, '.places.push(0)'],
+  ['the still reads the bodies of the running host', 21, /\.frozen\.copyFor\(\w+\)/, '.frozen'],
+  ['no name is tidied', signed, /new Set\(\[\.\.\.this\.#shrunk, \.\.\.this\.#changedNames\(\)\]\)/, '[]'],
+  ['a list keeps the rows of the tail out', unsigned, /\.unsorted, \.\.\.this\.#changedNames\(\)/, '.unsorted'],
+  ['a list keeps the keys of hidden rows', signed, /hidden\w*\.size === 0 \|\| !/, 'true || !'],
+  ['a list keeps the keys of rows in the future', 7, /naming\w*\.isOutdated\(last\w*\.keys/, 'false && $&']
 ]
 
 for (const [name, seed, right, wrong] of bugs) {
   test(`twins differ when ${name}`, slow, async (t) => {
     const { playTwins } = await loadTwins([right, wrong])
-    const { faults } = await playTwins(seed, 2, 1)
+    const { faults } = await playTwins(seed, 2)
     t.ok(faults.length > 0, faults[0])
   })
 }

@@ -3,16 +3,17 @@
  * the image, and one without it. twins.test.ts runs this file with all private fields made public.
  */
 import { createBus, createGossip, createStore, bigint, type Store } from '../../../index.js'
+import { hiddenIdentitiesOf } from '../../../lib/host/core/hidden-identities.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/host/store/handles/index.js'
 import { scanFile } from '../../../lib/journal/file/reading.js'
 import { inMemory, Scan } from '../../../lib/journal/file/records.js'
 import type { Change } from '../../../lib/protocol/log/change.js'
-import { cellKey } from '../../../lib/protocol/persistence/entries.js'
+import { cellKey, nameKey } from '../../../lib/protocol/persistence/entries.js'
 import type { Entry, Journal } from '../../../lib/protocol/persistence/journal.js'
 import { transactionsOf } from '../../../lib/protocol/persistence/transactions.js'
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
 import { records } from '../../../lib/records/index.js'
-import { signed } from '../../../lib/signed/index.js'
+import { followGraph, signed, type FollowGraph } from '../../../lib/signed/index.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { link, person } from '../../signed/hosts.js'
 import { differences } from './differences.js'
@@ -43,22 +44,29 @@ const mayDiffer = {
     'Texts.starts',
     'Texts.written'
   ],
+  'an image leaves bodies encoded until they are read; `contentsOf` reads them': ['CellBlock.bodies', 'CellBlock.frozen'],
   'after an image, arrivals go on above those of the earlier process; `contentsOf` has their order': [
     'Log.end',
     'CellBlock.arrival',
     'CellBlock.arrivals',
     'RankIndex.blocks',
-    'RankIndex.$entries',
+    'RankIndex.entries',
     'RankIndex.$nextToClean',
     'RankIndex.$skips',
     'Seals.$restoredTo',
     'UnconfirmedWrites.$earlier.arrival',
+    'Echoes.$replaced.arrival',
     'JournalWriter.written.end'
   ],
   'caches of the last lookup': ['Cells.$cached', 'Names.$cached', 'Names.$group', 'Names.$text', 'Names.$hash', 'Names.$row'],
   'the twins have different journals and clocks': ['JournalWriter.journal', 'VirtualClock'],
   'the reference gets no removals from before the image; the plain start checks the scrub': ['Erasures', 'Scrubber'],
-  'these count steps, and are compared only with their own earlier values': ['Quota.askMoves', 'Quota.$bytesUntilGrowth']
+  'these count steps, and are compared only with their own earlier values': [
+    'Quota.askMoves',
+    'Quota.$bytesUntilGrowth',
+    'Comparisons.made'
+  ],
+  'a cache that the search for superseded cells fills': ['Shares.$shares.summary']
 }
 const skipped = new Set(Object.values(mayDiffer).flat())
 
@@ -66,13 +74,19 @@ const people = ['ann', 'bob', 'carl'].map(person)
 const addedKinds = [budget, distinct, expiringCounter, expiringRegister, slidingWindow]
 const hourMs = 3_600_000
 
-type Host = { store: Store; emit: (value: number) => void }
+/** The lists of records. The first prefix covers the second. */
+const prefixes = ['post/', 'post/reply/', 'todo/'] as const
 
-/** Returns what differs between twins, and the fields that were compared. Odd seeds play signed stores. */
+type Host = { store: Store; emit: (value: number) => void; graph: FollowGraph | null }
+
+/**
+ * Returns what differs between twins, and the fields that were compared. Odd seeds play signed
+ * stores, and every other one of those has a follow graph.
+ */
 export async function playTwins(seed: number, rounds = 6, starts = 3): Promise<{ faults: string[]; fields: Set<string> }> {
   const history = new History(seed)
   const { machine, chance } = history
-  const arrivals = await history.play(rounds)
+  const order = await history.play(rounds)
   const [bytes, image] = [machine.disk.read('journal'), machine.disk.read('journal.image')]
   if (bytes === null || image === null) throw new Error(`seed ${seed} wrote no image: ${machine.said.join('; ')}`)
   const position = endOfKey(bytes)
@@ -80,13 +94,15 @@ export async function playTwins(seed: number, rounds = 6, starts = 3): Promise<{
   for (const end of [position, chance.whole(position, bytes.length), bytes.length].slice(0, starts)) {
     const kept = bytes.subarray(0, end)
     machine.disk.plant('journal', kept)
-    machine.kill(chance.pick([0, 0, 90_000, 30 * hourMs]))
+    machine.kill(chance.pick([0, 0, 90_000, 30 * hourMs, -30 * hourMs]))
     const imaged = await history.restart(machine.open())
     if (!machine.isImaged) throw new Error(`seed ${seed} ${machine.lastStart}`)
-    const compacted = await history.restart({ ...machine.open(), journal: journalOf(compactedAt(kept, position, arrivals)) })
+    const compacted = await history.restart({ ...machine.open(), journal: journalOf(compactedAt(kept, position, order)) })
     const plain = await history.restart(machine.open({ isOn: false }))
     const { found, fields } = differences(contentsOf(imaged), contentsOf(compacted), skipped)
     if (isScrubDue(plain) && !isScrubDue(imaged)) found.set('the scrub', 'is forgotten')
+    const use = history.chooseUse()
+    for (const store of [imaged, plain]) use(store)
     for (const [place, example] of differences(seenOf(imaged), seenOf(plain), new Set()).found)
       found.set(`seen ${place}`, example)
     for (const field of fields) result.fields.add(field)
@@ -100,6 +116,7 @@ class History {
   readonly chance: Chance
   readonly machine: Machine
   readonly #isSigned: boolean
+  readonly #hasGraph: boolean
   /** Whether the host has restarted and meets no peer, so that its writes stay unconfirmed. */
   readonly #isAlone: boolean
   #written = 0
@@ -108,10 +125,11 @@ class History {
     this.chance = new Chance(seed)
     this.machine = new Machine(seed)
     this.#isSigned = seed % 2 === 1
+    this.#hasGraph = seed % 4 === 3
     this.#isAlone = seed % 3 === 0
   }
 
-  /** Returns the keys of the first host's cells at the time of the image, in order of arrival. */
+  /** Returns the keys of the first host's cells in order of arrival, and then those of its names, at the time of the image. */
   async play(rounds: number): Promise<string[]> {
     if (this.#isAlone) await this.#playEarlierStart()
     const { machine, chance, machine: { clock } } = this
@@ -131,20 +149,20 @@ class History {
     for (let round = 0; round < rounds; round += 1) await playRound(300, chance.pick([400, 400, 70_000, hourMs / 2]))
     // A scrub would remove the image.
     replica.writer?.scrubber.close()
-    let arrivals: string[] = []
+    let order: string[] = []
     machine.schedule.rest = () => {
       machine.schedule.isDue = () => false
-      arrivals = changesOf(replica.log.arrivals).map(cellKey)
+      order = [...changesOf(replica.log.arrivals).map(cellKey), ...[...replica.log.names].map(nameKey)]
     }
-    machine.schedule.ask()
-    // These writes come after the still was taken, and while it is encoded.
-    for (let turn = 0; turn < 40; turn += 1) {
-      this.#act(host)
-      clock.settle()
-      for (let tick = 0; tick < 20; tick += 1) await Promise.resolve()
+    const open = machine.disk.open.bind(machine.disk)
+    machine.disk.open = (name, isFresh) => {
+      // These writes come after the still was taken, and before it is encoded.
+      if (name.endsWith('.part')) { for (let i = 0; i < 200; i += 1) this.#act(host) }
+      return open(name, isFresh)
     }
+    await machine.writeImage()
     await playRound(100, chance.pick([400, hourMs / 2]))
-    return arrivals
+    return order
   }
 
   /** Leaves a journal with an image, so the history begins with a start from that. */
@@ -154,6 +172,16 @@ class History {
     for (let i = 0; i < 300; i += 1) this.#act(host)
     await machine.writeImage()
     machine.kill()
+  }
+
+  /** Returns what an app does between its start and its first look at the lists. */
+  chooseUse(): (store: Store) => void {
+    const { chance } = this
+    const [hides, opensInnerList] = [this.#isSigned && chance.odds(0.5), chance.odds(0.2)]
+    return (store) => {
+      if (hides) hiddenIdentitiesOf(store.core).add((people[1] as (typeof people)[number]).id)
+      if (opensInnerList) records(store, 'post/reply/')
+    }
   }
 
   /** Starts the first host. Its clock is never run, so it writes nothing. */
@@ -166,20 +194,21 @@ class History {
     const { keys } = people[index] as (typeof people)[number]
     // The first host lacks one kind, and keeps its cells without decoding them.
     const kinds = addedKinds.filter((kind) => index > 0 || kind !== distinct)
+    const graph = this.#hasGraph && index === 0 ? followGraph() : null
     const mode = this.#isSigned
-      ? { signed: await signed({ keys, device: 'one', follow: 'all' }) }
+      ? { signed: await signed({ keys, device: 'one', follow: graph ?? 'all' }) }
       : { host: `host${index}`, kinds }
     const gossip = createGossip({ net: 'twins', random: () => random.next(), pingMs: 600_000, ...mode, ...options })
     const bus = createBus({ gossip })
-    return { store: createStore({ gossip }).on('error', () => {}), emit: (value) => void bus.emit('said', value) }
+    return { store: createStore({ gossip }).on('error', () => {}), emit: (value) => void bus.emit('said', value), graph }
   }
 
-  #act({ store, emit }: Host): void {
+  #act({ store, emit, graph }: Host): void {
     const { chance } = this
     const name = `n${chance.whole(0, chance.pick([5, 3_000]))}`
     const element = `e${chance.whole(0, 30)}`
     const expire = chance.odds(0.2) ? { expire: store.now() + chance.pick([1_000, 60_000, hourMs, 100 * hourMs]) } : undefined
-    const list = records<{ text: string }>(store, 'post/')
+    const list = records<{ text: string }>(store, chance.pick(prefixes))
     const someRow = (): string => list.value[chance.whole(0, list.value.length)]?.id ?? ''
     const count = this.#written += 1
     const deeds = [
@@ -197,6 +226,11 @@ class History {
       () => store.delete({ kind: chance.pick(['counter', 'register', 'set']), name }),
       () => emit(count),
       () => list.insert({ text: name }, expire),
+      () => list.insert({ text: name }),
+      () => list.insert({ text: name }),
+      () => list.insert({ text: name }, { key: name, time: store.now() + chance.pick([-hourMs, 20 * hourMs, 40 * hourMs]) }),
+      () => list.move(someRow(), { before: someRow() }),
+      () => graph?.[chance.odds(0.97) ? 'follow' : 'block'](chance.pick(people.slice(1)).id),
       () => list.update(someRow(), { text: element }),
       () => list.delete(someRow()),
       () => visit(store, name)
@@ -234,8 +268,8 @@ function endOfKey(bytes: Uint8Array): number {
   return end
 }
 
-/** The entries of a journal that was compacted at `position`. Only the order of its cells comes from the host. */
-function compactedAt(bytes: Uint8Array, position: number, arrivals: readonly string[]): Entry[] {
+/** The entries of a journal that was compacted at `position`. Only the order of its cells and names comes from the host. */
+function compactedAt(bytes: Uint8Array, position: number, order: readonly string[]): Entry[] {
   const entriesOf = (some: Uint8Array): Entry[] => {
     const entries: Entry[] = []
     scanFile(inMemory(some), (key, value) => void entries.push([key, value]))
@@ -243,7 +277,7 @@ function compactedAt(bytes: Uint8Array, position: number, arrivals: readonly str
   }
   const before = entriesOf(bytes.subarray(0, position))
   const live = new Map([...new Map(before)].filter(([, value]) => value !== null))
-  const keys = new Set(['o', ...arrivals, ...live.keys()])
+  const keys = new Set(['o', ...order.filter((key) => key[0] === 'c' || live.has(key)), ...live.keys()])
   return [...[...keys].map((key): Entry => [key, live.get(key) ?? null]), ...entriesOf(bytes).slice(before.length)]
 }
 
@@ -280,8 +314,8 @@ function contentsOf({ core: { replica } }: Store): unknown {
     replica,
     orders: [replica.log.arrivals, ...[...replica.log.everyAuthor()].map(({ series }) => series)].map(rowsOf),
     cells: [...names.cells].map((
-      { row, name, part, author, seq, expire, next }
-    ) => [row, name.row, part, author.id, seq, expire, next]),
+      { row, name, part, author, seq, expire, body, next }
+    ) => [row, name.row, part, author.id, seq, expire, body, next]),
     names: [...names].map(({ row, kind, text, twin }) => [row, kind, text, twin?.row, names.find(kind, text)?.row])
   }
 }
@@ -294,11 +328,19 @@ function seenOf(store: Store): unknown {
   return {
     author: own.id,
     values: store.names().map((named) => shown([named, store.plainOf(named)])),
-    rows: records(store, 'post/').value.map(shown),
+    lists: prefixes.map((prefix) => listOf(store, prefix)),
     vector: [...log.everyAuthor()].filter(({ series }) => series.size > 0).map(({ id, held }) =>
       shown([id, held.have, held.ranges()])
     ).sort()
   }
+}
+
+/** The rows of a list, and their sort keys. */
+function listOf(store: Store, prefix: `${string}/`): unknown {
+  const rows = records(store, prefix)
+  const { list } = rows['source']
+  list.complete()
+  return { size: list.keys.size, keys: [...list.keys.fromLast()], rows: JSON.stringify(rows.value) }
 }
 
 function isScrubDue(store: Store): boolean {
