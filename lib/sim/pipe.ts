@@ -82,6 +82,11 @@ export class Pipe {
     this.from(reason, () => {})
   }
 
+  /** Holds back all chunks until `speak` is called. */
+  silence(): void {
+    this.silent = true
+  }
+
   /** Ends the silence, and delivers the chunks that were held back. */
   speak(): void {
     this.silent = false

@@ -88,7 +88,7 @@ export class Streams {
 
   /** Sets the deadline at which the open streams are aborted. */
   cutAt(at: number): void {
-    for (const { stream } of this.open.values()) stream.cutAt = at
+    for (const { stream } of this.open.values()) stream.cutNoLaterThan(at)
   }
 
   /** Records that no more streams will be created. */

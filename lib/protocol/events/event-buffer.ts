@@ -300,7 +300,9 @@ export class EventBuffer {
     const { servedTo } = this
     if (servedTo === Infinity) return topic.counted
     if (topic.unsent.servedTo === servedTo) return topic.unsent.count
-    const unsent = topic.unsent = { servedTo, count: 0 }
+    const { unsent } = topic
+    unsent.servedTo = servedTo
+    unsent.count = 0
     topic.after(Math.max(servedTo, topic.from), () => {
       unsent.count += 1
     })

@@ -95,7 +95,7 @@ export class Topic {
    * Cache for `EventBuffer.unsent`: `count` events arrived after the log position `servedTo`. It is
    * recomputed if that position changes, or if one of those events is dropped.
    */
-  unsent = { servedTo: NaN, count: 0 }
+  readonly unsent = { servedTo: NaN, count: 0 }
   /**
    * Size in bytes of the event that this host last failed to emit for lack of space; 0 after a
    * successful emit.
@@ -190,6 +190,11 @@ export class Topic {
   /** Sets `max` for a new reader. It never falls below that of an earlier reader. */
   keep(max: number): void {
     this.max = this.read ? Math.max(this.max, max) : max
+  }
+
+  /** Records the size of an event that waits for space; 0 once it is emitted. */
+  noteRefused(bytes: number): void {
+    this.refused = bytes
   }
 
   markRead(): void {

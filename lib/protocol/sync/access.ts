@@ -34,19 +34,31 @@ export type Access = {
   onError?: ((error: unknown) => void) | undefined
 }
 
-export type KeyCheck = {
-  /** Begins the handshake of a new session; null if the network has no key. */
-  handshake: (() => Handshake) | null
-  /**
-   * Returns a peer's rights; null for all rights.
-   *
-   * @throws GossipError if the peer has no rights at all.
-   */
-  authorize: (stream: Access, peer: Pick<Peer, 'host' | 'life'>) => Permit | null
-}
+/**
+ * Returns a peer's rights; null for all rights.
+ *
+ * @throws GossipError if the peer has no rights at all.
+ */
+type PermitOf = (stream: Access, peer: Pick<Peer, 'host' | 'life'>) => Permit | null
 
-/** Admits every peer, with all rights. */
-export const openKeyCheck: KeyCheck = { handshake: null, authorize: () => null }
+/** Authenticates and authorizes a host's peers. By default, it admits every peer with all rights. */
+export class KeyCheck {
+  constructor(
+    /** Begins the handshake of a new session; null if the network has no key. */
+    public handshake: (() => Handshake) | null = null,
+    public authorize: PermitOf = () => null
+  ) {}
+
+  /** Open sessions keep the handshake that they have made. */
+  setHandshake(handshake: (() => Handshake) | null): void {
+    this.handshake = handshake
+  }
+
+  /** Open sessions keep their permits until they are authorized again. */
+  setAuthorize(authorize: PermitOf): void {
+    this.authorize = authorize
+  }
+}
 
 /** The kind and name of a change. */
 export type Place = { kind: string; name: string }
