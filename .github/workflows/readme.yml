@@ -1,4 +1,4 @@
-# Runs the README's two commands, types and lint on each system. .ci/run has all other checks, and needs Debian.
+# Runs the README's two commands, types and lint on each system. ci.yml runs all other checks, which need Debian.
 name: README commands
 
 on:

@@ -14,6 +14,7 @@ export class Player {
       cwd: copy,
       env: {
         ...process.env,
+        PART: 'quick',
         SHARE: '0.01',
         RUNNER_SEED: '1',
         COMPILED: compiled,

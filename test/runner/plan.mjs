@@ -27,6 +27,7 @@ export const isHeavy = (file) => heavyFolders.includes(folderOf(file))
 export const isCrowded = (file) => file.startsWith('test/system/crowded/')
 export const playsHistories = (file) => textOf(file).includes("/seeds.js'")
 export const holdsProperties = (file) => textOf(file).includes("from 'fast-check'")
+export const sharesRuns = (file) => textOf(file).includes("/property.js'")
 const hasSlowTests = (file) => textOf(file).includes("/slow.js'")
 
 /** Returns the test files below a folder. It does not enter others' packages, which would take seconds. */
@@ -38,18 +39,25 @@ export function testFiles(folder = 'test') {
   }).sort()
 }
 
+/** Returns the names of a shard, such as `2/4`. Neighbours take similar times, so they go to different shards. */
+export function shardOf(names, shard) {
+  const [number, count] = /^(\d+)\/(\d+)$/.exec(shard)?.slice(1).map(Number) ?? []
+  if (!(number >= 1 && number <= count)) throw new Error(`there is no shard "${shard}"; write 2/4 for the second of four.`)
+  return names.filter((_, i) => i % count === number - 1)
+}
+
 /**
  * Returns one job for each process. `scope` is `quick`, `rest` (what `quick` leaves out) or `all`.
  *
- * The rest includes the quick tests of random histories, because `quick` plays only a few of those.
+ * The rest includes the quick tests of random histories and of properties, because `quick` plays only a share of their runs.
  */
 export function jobsOf(files, scope) {
   const light = files.filter((file) => !isHeavy(file))
   if (scope === 'quick') return shared(light, 'quick')
   const heavy = heavyFolders.flatMap((folder) => files.filter((file) => folderOf(file) === folder))
-  const long = light.filter((file) => playsHistories(file) || hasSlowTests(file))
+  const long = light.filter((file) => playsHistories(file) || sharesRuns(file) || hasSlowTests(file))
   const small = scope === 'all' ? light.filter((file) => !long.includes(file)) : []
-  const partOf = (file) => scope === 'all' ? 'all' : playsHistories(file) ? 'histories' : 'slow'
+  const partOf = (file) => scope === 'all' || sharesRuns(file) ? 'all' : playsHistories(file) ? 'histories' : 'slow'
   return [...shared(small, 'all'), ...heavy.map((file) => ({ files: [file], part: 'all' })), ...grouped(long, partOf)]
 }
 

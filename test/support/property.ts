@@ -15,9 +15,14 @@ export const character = fc.nat(0x10ffff - 0x800).map(
   }
 )
 
+/** The quick tests play a tenth of a property's runs. All other runs of the file play all (test/runner/plan.mjs). */
+export function runsOf(all: number): number {
+  return process.env['PART'] === 'quick' ? Math.ceil(all / 10) : all
+}
+
 /** Asserts that a property holds for random inputs. */
 export function holds<Inputs>(t: Test, sentence: string, property: fc.IProperty<Inputs>, runs = 200): void {
-  const result = fc.check(property, { seed, numRuns: runs })
+  const result = fc.check(property, { seed, numRuns: runsOf(runs) })
   t.notOk(result.failed, `${sentence} (${result.numRuns} runs, SEED=${seed})`)
   if (result.failed) t.comment(fc.defaultReportMessage(result) ?? 'no report')
 }

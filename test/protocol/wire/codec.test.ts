@@ -12,6 +12,7 @@ import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { Sized, sizeOf } from '../../../lib/protocol/wire/size.js'
 import { codeOf } from '../../support/thrown.js'
 import { slow } from '../../support/slow.js'
+import { runsOf } from '../../support/property.js'
 import { seed } from '../../support/seed.js'
 
 type Chunk = Uint8Array | string
@@ -55,6 +56,7 @@ const frames = fc.array(fc.jsonValue({ stringUnit: 'grapheme' }), { maxLength: 8
 const places = fc.array(fc.nat(4_000), { maxLength: 60 })
 const through = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
 
+const numRuns = runsOf(500)
 console.log(`# codec.test.ts: SEED=${seed}`)
 
 test('round-trips any JSON, wherever its bytes are split', (t) => {
@@ -64,9 +66,9 @@ test('round-trips any JSON, wherever its bytes are split', (t) => {
       if (end !== true) throw new Error(`ended with ${String(end)}`)
       if (JSON.stringify(items) !== JSON.stringify(sent.map(through))) throw new Error('not the same')
     }),
-    { seed, numRuns: 500 }
+    { seed, numRuns }
   )
-  t.pass('500 runs')
+  t.pass(`${numRuns} runs`)
   t.end()
 })
 
@@ -78,9 +80,9 @@ test('reads the output of pull-json-doubleline, split anywhere, as bytes and as 
       if (end !== true) throw new Error(`ended with ${String(end)}`)
       if (JSON.stringify(items) !== JSON.stringify(sent.map(through))) throw new Error('not the same')
     }),
-    { seed, numRuns: 500 }
+    { seed, numRuns }
   )
-  t.pass('500 runs')
+  t.pass(`${numRuns} runs`)
   t.end()
 })
 
@@ -92,9 +94,9 @@ test('writes output that pull-json-doubleline can read', (t) => {
       if (end !== true) throw new Error(`ended with ${String(end)}`)
       if (JSON.stringify(items) !== JSON.stringify(sent.map(through))) throw new Error('not the same')
     }),
-    { seed, numRuns: 500 }
+    { seed, numRuns }
   )
-  t.pass('500 runs')
+  t.pass(`${numRuns} runs`)
   t.end()
 })
 
@@ -155,7 +157,7 @@ test('limits frames to 1 MiB by default, and validates the option', (t) => {
   t.end()
 })
 
-test('reads a frame of 1 MiB that arrives one byte at a time', (t) => {
+test('reads a frame of 1 MiB that arrives one byte at a time', slow, (t) => {
   const text = `"${'é'.repeat((1 << 19) - 1)}"`
   const whole = utf8.encode(`${text}\n\n`)
   let at = 0

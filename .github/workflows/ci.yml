@@ -1,0 +1,54 @@
+# Runs the stages of .ci/run as parallel jobs, on Debian. The longest stage is split into shards.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+jobs:
+  stages:
+    name: ${{ matrix.stages }} ${{ matrix.shard }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - stages: readme
+          - stages: check workflow site
+          - stages: newest
+          - stages: connections
+          - { stages: rest, shard: 1/4 }
+          - { stages: rest, shard: 2/4 }
+          - { stages: rest, shard: 3/4 }
+          - { stages: rest, shard: 4/4 }
+    runs-on: ubuntu-latest
+    container:
+      image: node:20-bookworm
+      # Network namespaces need the privileges, killed processes need an init, and browsers need shared memory.
+      options: --privileged --init --shm-size 2g
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          # The tests build the released versions from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      # The checkout belongs to another user than the container's.
+      - run: git config --system --add safe.directory '*'
+      - run: .ci/run ${{ matrix.stages }}
+        env:
+          SHARD: ${{ matrix.shard }}
+      - uses: actions/upload-artifact@v4
+        if: ${{ !cancelled() && matrix.stages == 'rest' }}
+        with:
+          name: pictures-${{ strategy.job-index }}
+          path: .ci/pictures
+          include-hidden-files: true
+          if-no-files-found: ignore
