@@ -29,6 +29,11 @@ export const areas = {
       'test/protocol/sync/session'
     ]
   },
+  // What a journal writes and restores, and when a write counts as stored.
+  journal: {
+    sources: ['lib/journal/file/', 'lib/protocol/persistence/'],
+    tests: ['test/journal/', 'test/protocol/lives/', 'test/protocol/persistence/']
+  },
   // When a room is saved, and may close.
   rooms: {
     sources: ['lib/rooms/loads/writes.ts', 'lib/rooms/port/', 'lib/rooms/wire/goal.ts', 'lib/rooms/wire/last-writes.ts'],

@@ -7,6 +7,7 @@ import { fastifyRateLimitStore, rateLimitStore, type RateLimitStore } from '../.
 import { Chance, Network, type HostOptions } from '../../lib/sim/index.js'
 import { expiringCounter } from '../../lib/host/store/handles/index.js'
 import { Clock } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'
 import { codeOf, thrown } from '../support/thrown.js'
 
@@ -35,7 +36,7 @@ function threeHosts(optionsOfC: HostOptions = {}): { network: Network; at: (host
   return { network, at: (host) => limiterOf(network.host(host).store) }
 }
 
-test('answers like INCR with PEXPIRE, whatever calls and pauses follow each other', (t) => {
+test('answers like INCR with PEXPIRE, whatever calls and pauses follow each other', slow, (t) => {
   for (const ms of [1, 7, 1_000, windowMs, 86_400_000]) {
     const [clock, chance] = [new Clock(), new Chance(ms)]
     const store = storeAt(clock, 'a', { kinds })
@@ -59,7 +60,7 @@ test('answers like INCR with PEXPIRE, whatever calls and pauses follow each othe
   t.end()
 })
 
-test('counts each key separately when keys are empty, long, not valid Unicode or look like names', (t) => {
+test('counts each key separately when keys are empty, long, not valid Unicode or look like names', slow, (t) => {
   const store = storeAt(new Clock(), 'a', { kinds })
   const limiter = limiterOf(store)
   const long = 'x'.repeat(100_000)

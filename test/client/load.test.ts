@@ -23,7 +23,7 @@ function slowReads(serverOf: () => Server, ms: number, canRead: boolean): [Autho
   return [({ id }) => id === 'ann' || { read }, () => Math.round(longestMs)]
 }
 
-test('ends a new visit promptly while thousands of clients watch a counter that always changes', async (t) => {
+test('ends a new visit promptly while thousands of clients watch a counter that always changes', slow, async (t) => {
   const world = new World()
   const [authorize, longestMs] = slowReads(() => server, 0.02, true)
   const server: Server = world.server('a', { authorize, limits: { pendingMax: 3_000 } })
@@ -46,7 +46,7 @@ test('ends a new visit promptly while thousands of clients watch a counter that 
   t.ok(longestMs() <= 20, `the longest turn took ${longestMs()} ms`)
 })
 
-test('sends one change to thousands of clients without a rest between its rounds', async (t) => {
+test('sends one change to thousands of clients without a rest between its rounds', slow, async (t) => {
   const world = new World()
   const [authorize] = slowReads(() => server, 0.02, true)
   const server: Server = world.server('a', { authorize, limits: { pendingMax: 3_000 } }, false)

@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import type { Authorize, Page, Store } from '../../index.js'
+import { slow } from '../support/slow.js'
 import { thrown } from '../support/thrown.js'
 import { fakeOf } from './fake-client.js'
 import { sceneOf } from './stories.js'
@@ -50,7 +51,7 @@ test('says whether a list is cut, and calls its listener when only that changes'
   t.deepEqual(seen, [[1_000, false], [1_000, true], [1_000, false]])
 })
 
-test('leaves out the names that a client may not read before the limit, however many they are', async (t) => {
+test('leaves out the names that a client may not read before the limit, however many they are', slow, async (t) => {
   let isOpen = false
   const authorize: Authorize = () => ({ read: ({ name }) => isOpen || !name.startsWith('v/b') })
   const { world, server: { node: { store } }, page, page: { client } } = await sceneOf({ authorize })

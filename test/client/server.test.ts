@@ -5,6 +5,7 @@ import test from 'tape'
 import { passingChannel } from '../../lib/protocol/wire/client-messages.js'
 import type { Authorize } from '../../lib/host/core/authority.js'
 import { told } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
 import { fakeOf } from './fake-client.js'
 import { sceneOf } from './stories.js'
 import { World, type Server } from './world.js'
@@ -173,7 +174,7 @@ test('sends at most one message each haveMs, and none to a client that has not r
   )
 })
 
-test('stops reading from a client that does not read its answers', async (t) => {
+test('stops reading from a client that does not read its answers', slow, async (t) => {
   const { world, server } = await sceneOf()
   const fake = await fakeOf(world, server)
   const { visit, server: name } = fake.hello

@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import type { Write } from '../../lib/protocol/sync/access.js'
+import { slow } from '../support/slow.js'
 import { mayEdit } from './edit-stories.js'
 import { fakeOf } from './fake-client.js'
 import type { Storage } from './storage.js'
@@ -159,7 +160,7 @@ test('sends only the changed elements of a watched set, but the whole set to a c
   t.deepEqual(old.messages.at(-1), { is: [[topic, false, [['s', 0, ['b', 'c']]]]] })
 })
 
-test('shows a set as its server has it when it changes at random, expires, or may not be read for a time', async (t) => {
+test('shows a set as its server has it when it changes at random, expires, or may not be read for a time', slow, async (t) => {
   let canRead = true
   const { world, world: { chance }, server, page } = await sceneOf({ authorize: () => ({ read: () => canRead }) })
   const [{ store }, shown] = [server.node, page.watch(page.client.set('s'))]

@@ -132,7 +132,7 @@ test('says that changes are kept when the pub cannot be reached', async (t) => {
   t.match(String(groups.status.value.error), /ERR_RESET.*are kept(?!.*nothing was changed)/)
 })
 
-test('serves all groups of its folder when a pub starts under another name', async (t) => {
+test('serves all groups of its folder when a pub starts under another name', slow, async (t) => {
   const ids: string[] = []
   for (const host of ['old', 'new', 'third']) {
     const pub = await createPub({ host, journal: join(scratch, 'renamed') })

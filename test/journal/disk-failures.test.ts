@@ -9,6 +9,7 @@ import test from 'tape'
 import { createStore } from '../../index.js'
 import { check, openJournal } from '../../lib/journal/index.js'
 import { all, close, held, Place, rejected, write } from './places.js'
+import { slow } from '../support/slow.js'
 import { smallDisk } from '../support/small-disk.js'
 import { root, folder, batches, history, fits } from './journal-files.js'
 import { eventually } from '../support/deadline.js'
@@ -231,7 +232,7 @@ test('writes a new file at close when its file was just removed', { skip: proces
   t.equal((await check(path)).closed, true)
 })
 
-test('does not refill the disk at each retry when a copied journal has no room, and recovers afterwards', async (t) => {
+test('does not refill the disk at each retry when a copied journal has no room, and recovers afterwards', slow, async (t) => {
   const [from, to] = [folder(), smallDisk(t, '8m')]
   if (to === null) return
   const original = createStore({ host: 'alpha', journal: await openJournal(from) })

@@ -89,7 +89,7 @@ test('keeps exactly the records before the damage, and reports it, when any bit 
   t.deepEqual(wrong, [], `${8 * bytes.length} bits`)
 })
 
-test('reads a large file in pieces, including records that span two pieces', (t) => {
+test('reads a large file in pieces, including records that span two pieces', slow, (t) => {
   const [records, chance] = [new Records().add('h', JSON.stringify({ version: 1, file: '1:1' })), new Chance(1)]
   const sizes = Array.from({ length: 400 }, (_, i) => (i === 200 ? 2_500_000 : chance.whole(0, 20_000)))
   for (const [i, size] of sizes.entries()) records.entry(`key ${i}`, 'é'.repeat(size >> 1))

@@ -6,6 +6,7 @@ import { createNode, memory, type GossipNode } from '../../lib/node/index.js'
 import type { Json } from '../../index.js'
 import type { Limits } from '../../lib/base/limits.js'
 import { Clock, doneIn } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { codeOf } from '../support/stores.js'
 import { listening, memberOf, until } from '../support/nodes.js'
 import type { Test } from 'tape'
@@ -38,7 +39,7 @@ test('answers with JSON or a promise, in both directions at once', async (t) => 
   t.deepEqual(messages, [['beta', 'a packet']], 'questions are no messages')
 })
 
-test('has room for many fast questions and their answers', async (t) => {
+test('has room for many fast questions and their answers', slow, async (t) => {
   const [alpha, beta] = await pair(t, { haveMs: 4_000, packetsMax: 1_000 })
   alpha.answer((packet) => packet)
   let answered = 0

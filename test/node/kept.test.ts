@@ -417,7 +417,7 @@ test('loses no entry when other tabs cut the conversion short', async (t) => {
   t.deepEqual([store.names().length, new Set(sizes).size, site.warnings], [1_500, 2, []])
 })
 
-test('lets other tasks run during its load, and gives way in the middle of it', async (t) => {
+test('lets other tasks run during its load, and gives way in the middle of it', slow, async (t) => {
   const site = new Site(t)
   const filling = site.open()
   const { store } = await filling.node()

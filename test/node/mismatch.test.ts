@@ -6,6 +6,7 @@ import { connect } from 'node:net'
 import test from 'tape'
 import { createBus, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
 import { RepeatFilter } from '../../lib/node/links/link-refusals.js'
+import { slow } from '../support/slow.js'
 import { codeOf } from '../support/stores.js'
 import { listening, loopback, next, nodeOf, until } from '../support/nodes.js'
 
@@ -102,7 +103,7 @@ test('reports a reason once in ten minutes for each address', (t) => {
   t.end()
 })
 
-test('warns the process once when a node cannot join and backoff has no listener, and explains it in ready', async (t) => {
+test('warns the process once when a node cannot join and backoff has no listener, and explains it in ready', slow, async (t) => {
   const warnings: string[] = []
   const warn = ({ name, message }: Error): void => {
     if (name === 'PullGossipWarning') warnings.push(message)

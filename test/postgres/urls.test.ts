@@ -10,6 +10,7 @@ import { DatabaseUrl } from '../../lib/postgres/url/database-url.js'
 import type { TlsOptions } from '../../lib/postgres/url/tls-files.js'
 import { Authority, skip } from '../support/certificates.js'
 import { scratchFolder } from '../support/scratch.js'
+import { slow } from '../support/slow.js'
 import { thrown } from '../support/thrown.js'
 import { warningsIn } from './warnings.js'
 
@@ -24,7 +25,7 @@ function checksOf(config: pg.ClientConfig): string {
   return `${ssl.ca ? 'own' : 'public'} authority, ${ssl.checkServerIdentity ? 'any' : 'this'} name`
 }
 
-test('checks certificates as pg 8 does, for each mix of its parameters', { skip }, (t) => {
+test('checks certificates as pg 8 does, for each mix of its parameters', { ...slow, skip }, (t) => {
   warningsIn(t)
   const authority = new Authority()
   authority.of('db')

@@ -7,11 +7,12 @@ import { CellChecksums } from '../../lib/protocol/audit/cell-checksums.js'
 import type { Journal } from '../../lib/protocol/persistence/journal.js'
 import { plant, replacerOf } from '../sim/plant.js'
 import { method } from '../sim/spot.js'
+import { slow } from '../support/slow.js'
 import { Club } from './groups.js'
 
 const replace = replacerOf({ 'the counting of a cell': method(CellChecksums, (it) => it.put) })
 
-test('counts each cell once, and only a slice of them in one turn', async (t) => {
+test('counts each cell once, and only a slice of them in one turn', slow, async (t) => {
   const club = await Club.open()
   const ann = club.member('ann')
   let counted = 0
@@ -38,7 +39,7 @@ test('counts each cell once, and only a slice of them in one turn', async (t) =>
   t.equal(counted, cells + 10)
 })
 
-test('lets an anchor grow for 32 authors that have none, and no further', async (t) => {
+test('lets an anchor grow for 32 authors that have none, and no further', slow, async (t) => {
   const club = await Club.open()
   const [ann, pub] = [club.member('ann'), club.pub()]
   const sizes: number[] = []

@@ -5,6 +5,7 @@ import pull from 'pull-stream'
 import test from 'tape'
 import { link } from '../../index.js'
 import { doneIn } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'
 import { Club, type Tap, type Wired } from './groups.js'
 
@@ -125,7 +126,7 @@ test('sends an absent member only the last of many writes, and an anchor', async
   t.deepEqual([pub.statistics().recvChanges, bob.statistics().recvChanges, bob.register('place').value], [301, 2, 300])
 })
 
-test('gives a newcomer the names that another member has extended, and drops the expired ones at the pub', async (t) => {
+test('gives a newcomer the names that another member has extended, and drops the expired ones at the pub', slow, async (t) => {
   const club = await Club.open()
   const [ann, bob, pub] = [club.member('ann'), club.member('bob'), club.pub()]
   for (let i = 0; i < 600; i += 1) ann.counter(`n${i}`).increment(7, { expire: club.clock.date() + 60_000 })

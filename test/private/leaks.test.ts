@@ -16,6 +16,7 @@ import { Sealer } from '../../lib/private/sealer.js'
 import { Secret } from '../../lib/private/secret.js'
 import { webCipher } from '../../lib/private/web-cipher.js'
 import type { Ask } from '../../lib/protocol/wire/message.js'
+import { slow } from '../support/slow.js'
 import { kinds, marksIn, writeAllKinds } from './clear-text.js'
 import { Club, secretOf, type Wired } from './groups.js'
 import { Town } from './town.js'
@@ -150,7 +151,7 @@ test('sends the same for a register as for a counter when the pub tells a wrong 
   t.deepEqual(shapes[0], shapes[1])
 })
 
-test('names in a repair only boxes that the pub holds, also when the member filters', async (t) => {
+test('names in a repair only boxes that the pub holds, also when the member filters', slow, async (t) => {
   for (const isFiltered of [false, true]) {
     const club = await Club.open()
     const [ann, pub] = [club.member('ann'), club.pub()]

@@ -15,7 +15,7 @@ function largest(...visits: Visit[]): number {
   return Math.max(...visits.flatMap(({ sent, received }) => [...sent, ...received].map((text) => Buffer.byteLength(text))))
 }
 
-test('keeps frames of the shortest changes, and of escaped names, within a small frameBytesMax', async (t) => {
+test('keeps frames of the shortest changes, and of escaped names, within a small frameBytesMax', slow, async (t) => {
   const club = await Club.open()
   const frameBytesMax = 100_000
   const [ann, pub] = [club.member('ann', { limits: { frameBytesMax, removedBytesMax: 16_384 } }), club.pub()]
@@ -27,7 +27,7 @@ test('keeps frames of the shortest changes, and of escaped names, within a small
   t.throws(() => club.member('bob', { limits: { frameBytesMax } }), /ERR_OPTION.*frameBytesMax of \d+/)
 })
 
-test("passes a set's largest removal and the largest value, under names that JSON escapes", async (t) => {
+test("passes a set's largest removal and the largest value, under names that JSON escapes", slow, async (t) => {
   const club = await Club.open()
   const name = '\u0001'.repeat(limits.nameBytesMax)
   // A plain store gets two clears of the largest size, and the member imports them.

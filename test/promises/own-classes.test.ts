@@ -23,6 +23,7 @@ import { eventually } from '../support/deadline.js'
 import { connected } from '../support/loopback.js'
 import { loopback, next, nodeOf } from '../support/nodes.js'
 import { scratchFolder } from '../support/scratch.js'
+import { slow } from '../support/slow.js'
 
 test('counts with numbers, a time, a database, a journal and a sink that are instances', async (t) => {
   const cents = asInstance<Numbers<number>>({
@@ -151,7 +152,7 @@ test('reads admissions from a storage that is an instance', async (t) => {
   await pub.close()
 })
 
-test('checks streams whose subjects are instances', async (t) => {
+test('checks streams whose subjects are instances', slow, async (t) => {
   let [opened, closed] = [0, 0]
   const subjectOf = () => {
     const store = createStore({ host: 'alpha' })

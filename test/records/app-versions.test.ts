@@ -10,6 +10,7 @@ import { Chance } from '../../lib/sim/chance.js'
 import { meet } from '../signed/hosts.js'
 import { faultsIn, seedsOf, toldOf } from '../sim/seeds.js'
 import { Clock } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { storeAt, storesAt } from '../support/stores.js'
 import { thrown } from '../support/thrown.js'
 import { cellsOf } from './lists.js'
@@ -135,38 +136,42 @@ function drawEdit(chance: Chance, n: number, isNewer: boolean): (trip: Trip) => 
 }
 
 for (const [library, { older, newer }] of Object.entries(apps)) {
-  test(`keeps the last edit of each field, with all that its writer could not see, when two versions of an app use ${library}`, async (t) => {
-    play(t, (chance) => {
-      const clock = new Clock()
-      const stores = storesAt(clock, 'older', 'newer')
-      const [oldList, newList] = [older, newer].map((schema, i) => {
-        return records(stores[i as 0 | 1], 'trip/', schema as StandardSchema<Trip>)
-      })
-      if (oldList === undefined || newList === undefined) throw new Error('there are two apps')
-      const first = { title: '', dates: { to: 0 }, steps: [...'abc'].map((id) => ({ id, done: false })) }
-      const id = oldList.insert(first)
-      let agreed: Trip = { ...first, budget: 0 }
-      for (let n = 1; n < 30;) {
-        meet(clock, ...stores)
-        const devices: { list: Records<Trip>; whole: Trip }[] = [oldList, newList].map((list) => ({ list, whole: agreed }))
-        for (const end = n + chance.whole(1, 4); n < end; n += 1) {
-          const device = pick(chance, devices)
-          const edit = drawEdit(chance, n, device.list === newList)
-          const shown = device.list.get(id) as Trip
-          const meant = edit(device.whole)
-          const isChange = JSON.stringify({ ...device.whole, ...meant }) !== JSON.stringify(device.whole)
-          device.list.update(id, { ...chance.odds(0.5) && shown, ...edit(shown) })
-          deepStrictEqual(device.list.get(id), { ...shown, ...edit(shown) })
-          device.whole = { ...device.whole, ...meant }
-          if (isChange) agreed = { ...agreed, ...meant }
-          clock.run(100)
+  test(
+    `keeps the last edit of each field, with all that its writer could not see, when two versions of an app use ${library}`,
+    slow,
+    async (t) => {
+      play(t, (chance) => {
+        const clock = new Clock()
+        const stores = storesAt(clock, 'older', 'newer')
+        const [oldList, newList] = [older, newer].map((schema, i) => {
+          return records(stores[i as 0 | 1], 'trip/', schema as StandardSchema<Trip>)
+        })
+        if (oldList === undefined || newList === undefined) throw new Error('there are two apps')
+        const first = { title: '', dates: { to: 0 }, steps: [...'abc'].map((id) => ({ id, done: false })) }
+        const id = oldList.insert(first)
+        let agreed: Trip = { ...first, budget: 0 }
+        for (let n = 1; n < 30;) {
+          meet(clock, ...stores)
+          const devices: { list: Records<Trip>; whole: Trip }[] = [oldList, newList].map((list) => ({ list, whole: agreed }))
+          for (const end = n + chance.whole(1, 4); n < end; n += 1) {
+            const device = pick(chance, devices)
+            const edit = drawEdit(chance, n, device.list === newList)
+            const shown = device.list.get(id) as Trip
+            const meant = edit(device.whole)
+            const isChange = JSON.stringify({ ...device.whole, ...meant }) !== JSON.stringify(device.whole)
+            device.list.update(id, { ...chance.odds(0.5) && shown, ...edit(shown) })
+            deepStrictEqual(device.list.get(id), { ...shown, ...edit(shown) })
+            device.whole = { ...device.whole, ...meant }
+            if (isChange) agreed = { ...agreed, ...meant }
+            clock.run(100)
+          }
+          meet(clock, ...stores)
+          for (const store of stores)
+            deepStrictEqual(records(store, 'trip/', newer as StandardSchema<Trip>).get(id), { ...agreed, id })
         }
-        meet(clock, ...stores)
-        for (const store of stores)
-          deepStrictEqual(records(store, 'trip/', newer as StandardSchema<Trip>).get(id), { ...agreed, id })
-      }
-    })
-  })
+      })
+    }
+  )
 }
 
 /** A task without an ID. Only a newer app knows `note`, which here names the task for good. */
@@ -209,28 +214,32 @@ function looksRenamed(before: Task[], after: Task[]): boolean {
 }
 
 for (const [library, schema] of Object.entries(boards)) {
-  test(`keeps the hidden keys of elements without IDs, or warns, when one update edits and moves them in ${library}`, async (t) => {
-    const warnings = t.capture(process as never, 'emitWarning')
-    play(t, (chance) => {
-      for (let round = 0; round < 20; round += 1) {
-        const store = storeAt(new Clock(), 'ann')
-        const [whole, older] = [records<Board>(store, 'board/'), records(store, 'board/', schema as StandardSchema<Board>)]
-        const tasksOf = (texts: string): Task[] => [...texts].map((text) => ({ text, done: chance.odds(0.3), note: text }))
-        const before = { todo: tasksOf('abcd'), later: tasksOf('xy') }
-        const id = whole.insert(before)
-        const meant = structuredClone(before)
-        const made = Array.from({ length: chance.whole(1, 4) }, (_, i) => changeBoard(chance, meant, `text ${i}`))
-        const [todo = [], later = []] = columns.map((column) => meant[column].map(({ text, done }) => ({ text, done })))
-        older.update(id, { todo, later })
-        deepStrictEqual(older.get(id), { id, todo, later })
-        const hasWarned = warnings().length > 0
-        if (columns.some((column) => looksRenamed(before[column], meant[column])) && hasWarned) continue
-        const has = (...names: string[]): boolean => names.every((name) => made.includes(name))
-        const mayWarn = (has('rename') && new Set(made).size > 1) || has('remove', 'add') || has('tick', 'transfer')
-        if (!hasWarned || !mayWarn) deepStrictEqual(whole.get(id), { id, ...meant })
-        // A new text may also mean another task, so the list warns although it keeps the note.
-        if (!mayWarn && !has('rename')) deepStrictEqual(hasWarned, false)
-      }
-    })
-  })
+  test(
+    `keeps the hidden keys of elements without IDs, or warns, when one update edits and moves them in ${library}`,
+    slow,
+    async (t) => {
+      const warnings = t.capture(process as never, 'emitWarning')
+      play(t, (chance) => {
+        for (let round = 0; round < 20; round += 1) {
+          const store = storeAt(new Clock(), 'ann')
+          const [whole, older] = [records<Board>(store, 'board/'), records(store, 'board/', schema as StandardSchema<Board>)]
+          const tasksOf = (texts: string): Task[] => [...texts].map((text) => ({ text, done: chance.odds(0.3), note: text }))
+          const before = { todo: tasksOf('abcd'), later: tasksOf('xy') }
+          const id = whole.insert(before)
+          const meant = structuredClone(before)
+          const made = Array.from({ length: chance.whole(1, 4) }, (_, i) => changeBoard(chance, meant, `text ${i}`))
+          const [todo = [], later = []] = columns.map((column) => meant[column].map(({ text, done }) => ({ text, done })))
+          older.update(id, { todo, later })
+          deepStrictEqual(older.get(id), { id, todo, later })
+          const hasWarned = warnings().length > 0
+          if (columns.some((column) => looksRenamed(before[column], meant[column])) && hasWarned) continue
+          const has = (...names: string[]): boolean => names.every((name) => made.includes(name))
+          const mayWarn = (has('rename') && new Set(made).size > 1) || has('remove', 'add') || has('tick', 'transfer')
+          if (!hasWarned || !mayWarn) deepStrictEqual(whole.get(id), { id, ...meant })
+          // A new text may also mean another task, so the list warns although it keeps the note.
+          if (!mayWarn && !has('rename')) deepStrictEqual(hasWarned, false)
+        }
+      })
+    }
+  )
 }

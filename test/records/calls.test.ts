@@ -7,6 +7,7 @@ import { limits } from '../../lib/base/limits.js'
 import { createSmallStore } from '../../lib/host/store/create-small.js'
 import { records } from '../../lib/records/index.js'
 import { Clock } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'
 import { refuses } from '../support/thrown.js'
 import { cellsOf, holdsText, titles } from './lists.js'
@@ -174,7 +175,7 @@ test('leaves names that look like deleted rows when no list has their prefix', a
   t.equal(store.register(`${name}.png`).value, 1)
 })
 
-test('keeps positions short when a thousand rows go into one gap', async (t) => {
+test('keeps positions short when a thousand rows go into one gap', slow, async (t) => {
   for (const isRising of [true, false]) {
     const { store, list } = start()
     const ids = [list.insert({}), list.insert({})]
@@ -189,7 +190,7 @@ test('keeps positions short when a thousand rows go into one gap', async (t) => 
   }
 })
 
-test('scans a large store in slices for a window, and at once for any other call', async (t) => {
+test('scans a large store in slices for a window, and at once for any other call', slow, async (t) => {
   for (const isPatient of [true, false]) {
     const clock = new Clock()
     const store = storeAt(clock, 'ann')
@@ -219,7 +220,7 @@ test('inserts and moves rows when a malformed row has the highest position that 
   t.equal(titles(list), 'b a c')
 })
 
-test('puts each row in its place when one is inserted before each of 600 rows', (t) => {
+test('puts each row in its place when one is inserted before each of 600 rows', slow, (t) => {
   const { list } = start()
   const ids = Array.from({ length: 600 }, () => list.insert({}))
   const expected = ids.flatMap((before) => [list.insert({}, { before }), before])

@@ -4,6 +4,7 @@
 import test from 'tape'
 import { records } from '../../lib/records/index.js'
 import { play } from '../groups/world/world.js'
+import { slow } from '../support/slow.js'
 import { refuses } from '../support/thrown.js'
 import { titles } from './lists.js'
 
@@ -19,25 +20,29 @@ test('lets a start insert its known default rows when the group is gone', (t) =>
   t.equal(titles(list), 'kept')
 }))
 
-test('keeps about 5 kB at the pub when one member has edited a row twice, and another deletes it', (t) => play(async (world) => {
-  const { ann, id, link } = await world.family()
-  const bob = await world.member('bob', link)
-  const anns = records(await ann.groups.open(id), 'card/')
-  const bobs = records(await bob.groups.open(id), 'card/')
-  const { rooms } = world.pub
-  const before = rooms.statistics().bytes
-  const count = 20
-  for (let i = 0; i < count; i += 1) {
-    const row = anns.insert({ title: `Call the plumber about tap ${i}`, column: 'to do' })
-    await world.sleep(400)
-    bobs.update(row, { column: 'doing' })
-    bobs.update(row, { title: 'Pay the plumber' })
-    await world.sleep(400)
-    anns.delete(row)
-  }
-  await world.sleep(5_000)
-  t.equal(Math.round((rooms.statistics().bytes - before) / count / 1_000), 5)
-}))
+test(
+  'keeps about 5 kB at the pub when one member has edited a row twice, and another deletes it',
+  slow,
+  (t) => play(async (world) => {
+    const { ann, id, link } = await world.family()
+    const bob = await world.member('bob', link)
+    const anns = records(await ann.groups.open(id), 'card/')
+    const bobs = records(await bob.groups.open(id), 'card/')
+    const { rooms } = world.pub
+    const before = rooms.statistics().bytes
+    const count = 20
+    for (let i = 0; i < count; i += 1) {
+      const row = anns.insert({ title: `Call the plumber about tap ${i}`, column: 'to do' })
+      await world.sleep(400)
+      bobs.update(row, { column: 'doing' })
+      bobs.update(row, { title: 'Pay the plumber' })
+      await world.sleep(400)
+      anns.delete(row)
+    }
+    await world.sleep(5_000)
+    t.equal(Math.round((rooms.statistics().bytes - before) / count / 1_000), 5)
+  })
+)
 
 for (const call of ['copy', 'renew'] as const) {
   test(`keeps the IDs, edits and order of rows after ${call}`, (t) => play(async (world) => {

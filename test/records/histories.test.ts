@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { knownSeeds, seedsOf, toldOf } from '../sim/seeds.js'
+import { slow } from '../support/slow.js'
 import { playHistory, type Setting } from './history.js'
 import { day } from './lists.js'
 
@@ -19,7 +20,7 @@ const settings: (Setting & { known?: number[] })[] = [
 
 for (const setting of settings) {
   const devices = `devices of a ${setting.mode} store work apart, up to ${Math.max(...setting.skewsMs) / 1_000} s ahead`
-  test(`keeps each edit, one order and every deletion when ${devices}`, async (t) => {
+  test(`keeps each edit, one order and every deletion when ${devices}`, slow, async (t) => {
     const seeds = seedsOf(50)
     const faults: string[] = []
     for (const seed of new Set([...seeds, ...knownSeeds(...setting.known ?? [])])) {

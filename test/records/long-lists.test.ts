@@ -20,14 +20,14 @@ function longList(size: number) {
   return { clock, list: records(store, 'todo/') }
 }
 
-test('gets a row at once when the scan has just begun', (t) => {
+test('gets a row at once when the scan has just begun', slow, (t) => {
   const { list } = longList(10_000)
   const wanted = Array.from({ length: 100 }, (_, i) => 101 * i)
   t.deepEqual(wanted.map((i) => list.get(idOf(i))?.['title']), wanted)
   t.end()
 })
 
-test("calls a row's subscriber, and resolves its ready, when the scan ends", async (t) => {
+test("calls a row's subscriber, and resolves its ready, when the scan ends", slow, async (t) => {
   const { clock, list } = longList(10_000)
   const row = list.row(idOf(9_999))
   const heard: unknown[] = []

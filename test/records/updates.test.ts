@@ -6,6 +6,7 @@ import * as v from 'valibot'
 import { z } from 'zod'
 import { records, type Records, type StandardSchema } from '../../lib/records/index.js'
 import { Clock } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'
 import { refuses } from '../support/thrown.js'
 import { cellsOf } from './lists.js'
@@ -73,7 +74,7 @@ test('writes only the changed field when a copy of a converted row with defaults
   t.deepEqual(list.get(id), { id, title: 'Tent', slug: 'tent', cents: 1_500, done: false })
 })
 
-test('refuses no update when a default comes from a function', async (t) => {
+test('refuses no update when a default comes from a function', slow, async (t) => {
   let calls = 0
   const schema = z.object({ n: number, side: z.boolean().default(() => Math.sin((calls += 1) ** 2) > 0) })
   const { list, id } = start({ n: 0, hidden: 1 }, schema)

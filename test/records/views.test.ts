@@ -50,7 +50,7 @@ async function settledHeap(): Promise<number> {
 }
 
 for (const mode of ['plain list', 'timeline', 'list of one author'] as const) {
-  test(`shows what a plain filter shows when hosts change a ${mode} at random`, (t) => {
+  test(`shows what a plain filter shows when hosts change a ${mode} at random`, slow, (t) => {
     const seeds = seedsOf(60)
     for (const seed of seeds) t.doesNotThrow(() => playViewHistory(mode, seed), `SEED=${seed}`)
     t.ok(seeds.length > 0, toldOf(seeds))
@@ -152,7 +152,7 @@ test('reads only the changed row when a long list is edited under its handles', 
   t.end()
 })
 
-test('finds a short list at once beside a long one, and any list when many have opened', (t) => {
+test('finds a short list at once beside a long one, and any list when many have opened', slow, (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'ann')
   fill(store, 'chat/', 10_000, () => ({ title: 'chat' }))

@@ -15,6 +15,7 @@ import { startRooms } from '../../lib/rooms/start.js'
 import { Authority, skip as noOpenssl } from '../support/certificates.js'
 import { Clock } from '../support/clock.js'
 import { frozen } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
 import { codeOf, thrown } from '../support/thrown.js'
 
 type Rooms = Awaited<ReturnType<typeof createRooms>>
@@ -210,7 +211,7 @@ test('syncs over TCP', (t) => syncsOver(t, 'tcp://127.0.0.1:0', tcp()))
 
 test('syncs over a WebSocket', (t) => syncsOver(t, 'ws://127.0.0.1:0/rooms', ws()))
 
-test('syncs over TLS', { skip: noOpenssl }, (t) => {
+test('syncs over TLS', { ...slow, skip: noOpenssl }, (t) => {
   const authority = new Authority()
   return syncsOver(t, 'tls://127.0.0.1:0', tls(authority.of('pub')), { tls: tls(authority.of('phone')) })
 })

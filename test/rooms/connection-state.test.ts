@@ -6,6 +6,7 @@ import { replicate } from '../../lib/adapters/stream/index.js'
 import { ignore, type Source } from '../../lib/base/pull.js'
 import type { RoomsConnection } from '../../lib/rooms/index.js'
 import { Pipe } from '../../lib/sim/pipe.js'
+import { slow } from '../support/slow.js'
 import { namesOf, rejection } from './hand.js'
 import { hour, minute, second, World, type Host } from './world.js'
 import { Wire } from './world/wire.js'
@@ -90,7 +91,7 @@ test('is ready once the earlier writes have arrived, although later ones never p
 })
 
 for (const state of ['open', 'closed']) {
-  test(`has an error for as long as the pub's disk is full, when the room is ${state}`, async (t) => {
+  test(`has an error for as long as the pub's disk is full, when the room is ${state}`, slow, async (t) => {
     const { world, ann, pub, status } = await connected()
     if (state === 'open') await ann.open()
     await ann.add(1)
@@ -120,7 +121,7 @@ test('tells how much has arrived while a long join runs', async (t) => {
   t.deepEqual(status.value, { connected: true, synced: true, error: null })
 })
 
-test('tells how much has arrived, and is not synced, while a join with newestFirst runs', async (t) => {
+test('tells how much has arrived, and is not synced, while a join with newestFirst runs', slow, async (t) => {
   const world = new World()
   const ann = await world.start({ host: 'ann', options: () => ({ newestFirst: true }) })
   const pub = await world.start('pub')
@@ -219,7 +220,7 @@ test('is neither coherent nor settled through a peer on the same device when the
 })
 
 for (const state of ['idle', 'used by another host']) {
-  test(`delivers more rooms at close than the pub's openMax when the pub is ${state}`, async (t) => {
+  test(`delivers more rooms at close than the pub's openMax when the pub is ${state}`, slow, async (t) => {
     const world = new World()
     const [ann, pub] = [await world.start('ann'), await world.start({ host: 'pub', limits: { openMax: 3 } })]
     const stores = await world.wait(Promise.all(namesOf(12).map((name) => ann.rooms.open(name))))

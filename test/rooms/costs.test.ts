@@ -3,11 +3,12 @@
  */
 import test from 'tape'
 import pull from 'pull-stream'
+import { slow } from '../support/slow.js'
 import { namesOf } from './hand.js'
 import { minute, second, World } from './world.js'
 import { messageOf } from './world/wire.js'
 
-test('takes under 50 bytes a room at an idle reconnect, and asks about no other room at a write', async (t) => {
+test('takes under 50 bytes a room at an idle reconnect, and asks about no other room at a write', slow, async (t) => {
   const world = new World()
   const [ann, pub] = [await world.start('ann'), await world.start('pub')]
   const names = namesOf(40, 'family/')

@@ -8,6 +8,7 @@ import { createCore } from '../../lib/host/core/create.js'
 import { emptyDigest, HostClock, loadStore, type LoadedStore } from '../../lib/rooms/loaded-store.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Shelf } from '../../lib/sim/journal.js'
+import { slow } from '../support/slow.js'
 import { authorsOf, flavours, hostOf, rest } from './loads/flavours.js'
 import { minute, World } from './world.js'
 
@@ -42,7 +43,7 @@ test('differs when one seq has another name, part, value or expiry', async (t) =
   t.deepEqual(await Promise.all(writes.map(digestAfter)), digests)
 })
 
-test('lets other work run, and equals nothing, when a large room changes meanwhile', async (t) => {
+test('lets other work run, and equals nothing, when a large room changes meanwhile', slow, async (t) => {
   const room = await loaded((store) => {
     for (let i = 0; i < 10_000; i += 1) store.counter(`n${i}`).increment()
   })
@@ -52,7 +53,7 @@ test('lets other work run, and equals nothing, when a large room changes meanwhi
 })
 
 for (const flavour of flavours) {
-  test(`loads nothing at a reconnect when a ${flavour} room with all kinds of changes is equal`, async (t) => {
+  test(`loads nothing at a reconnect when a ${flavour} room with all kinds of changes is equal`, slow, async (t) => {
     const world = new World()
     const hosts = [await world.start(hostOf(flavour, 'ann')), await world.start(hostOf(flavour, 'pub'))] as const
     world.connect(...hosts)

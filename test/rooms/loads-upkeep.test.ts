@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import type { Store } from '../../index.js'
 import { budget } from '../../lib/host/store/handles/index.js'
 import { createRooms, journalsInLevel } from '../../lib/rooms/index.js'
+import { slow } from '../support/slow.js'
 import { codeOf } from '../support/thrown.js'
 import { flavours, hostOf, rest } from './loads/flavours.js'
 import { hour, minute, second, World } from './world.js'
@@ -172,7 +173,7 @@ test('removes a deleted value from the files of Level when its room is put away'
   t.notOk(await isStoredAfter((store) => store.delete({ kind: 'register', name: 'note' })))
 })
 
-test('keeps the file of a small room small when each load replaces its value', async (t) => {
+test('keeps the file of a small room small when each load replaces its value', slow, async (t) => {
   const folder = scratchFolder()
   const rooms = await createRooms({ host: 'ann', journal: folder })
   for (let loads = 0; loads < 30; loads += 1) {

@@ -63,7 +63,7 @@ test('keeps a stream whose one direction takes longer than timeoutMs', slow, asy
 })
 
 for (const way of ['sends', 'receives']) {
-  test(`reports nothing while it ${way} rooms that take turns on a slow link`, async (t) => {
+  test(`reports nothing while it ${way} rooms that take turns on a slow link`, slow, async (t) => {
     const world = new World()
     const [ann, pub] = [await world.start({ host: 'ann', limits: { sessionsMax: 1 } }), await world.start('pub')]
     const alarms = alarmsOf(ann)

@@ -17,6 +17,7 @@ import { signed } from '../../lib/signed/index.js'
 import { close, Place, rejected, write } from '../journal/places.js'
 import { ann, bob, hostOf, Machine, meet, net } from '../signed/hosts.js'
 import { Clock, runPromises } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 
 const size = 4_000
 
@@ -120,7 +121,7 @@ for (const [sort, open] of Object.entries(journals)) {
   })
 }
 
-test('shares each turn among all loads, and lets a small room pass the large ones', async (t) => {
+test('shares each turn among all loads, and lets a small room pass the large ones', slow, async (t) => {
   const host = new Host()
   const large = Promise.all([1, 2, 3].map(() => host.load(journalOf(posts(size)))))
   const small = host.load(journalOf(posts(3))).then(() => host.cells)
@@ -128,7 +129,7 @@ test('shares each turn among all loads, and lets a small room pass the large one
   t.ok(await small < size)
 })
 
-test('writes, scrubs and expires nothing until the load has ended', async (t) => {
+test('writes, scrubs and expires nothing until the load has ended', slow, async (t) => {
   const [host, calls] = [new Host(), [] as string[]]
   const expiring: Entry = ['c["counter","soon","","ann~1"]', `[${size + 1},${host.clock.date() + 1},[1,0]]`]
   const removal: Entry = ['c["register","deleted","","ann~1"]', null]
@@ -171,7 +172,7 @@ test('loads a signed room in slices, as the device that wrote it', async (t) => 
   t.deepEqual([host.cells, (await loading).core.host], [size / 2, signedEntries.name])
 })
 
-test('drops the cells of an identity that is blocked in any turn of the load', async (t) => {
+test('drops the cells of an identity that is blocked in any turn of the load', slow, async (t) => {
   for (let blockAt = 1, turns = Infinity; blockAt <= turns; blockAt += 1) {
     const [host, me] = [new Host(), await signed({ keys: ann.keys, follow: 'all' })]
     turns = 0

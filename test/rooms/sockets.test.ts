@@ -14,6 +14,7 @@ import { holdSocket } from '../../lib/transport/socket.js'
 import * as pullNet from '../../lib/transport/tcp.js'
 import { Mux } from '../adapters/stream/stand-ins.js'
 import { scratchFolder } from '../support/scratch.js'
+import { slow } from '../support/slow.js'
 
 async function roomsAt(t: Test, host: string, options: Partial<RoomsOptions> = {}) {
   const journal = scratchFolder()
@@ -53,42 +54,46 @@ test('delivers a write when the rooms close in the same turn', async (t) => {
   t.equal((await pub.open('lunch')).counter('soup').value, 1)
 })
 
-test("keeps rooms apart, also through a restart, when the README's pipeline carries names that are special elsewhere", async (t) => {
-  const names = [
-    '.',
-    '..',
-    '../up',
-    'a/b',
-    'a\\b',
-    'CON',
-    'a',
-    'A',
-    'a.',
-    '%61',
-    '__proto__',
-    'constructor',
-    '"',
-    '$',
-    '?'.repeat(64)
-  ]
-  const journal = scratchFolder()
-  const [ann, pub] = [await roomsAt(t, 'ann'), await createRooms({ host: 'pub', journal })]
-  const server = pullNet.createServer((tcp) => {
-    pull(tcp, doubleline.parse(), pub.createStream({ allow: true }), doubleline.stringify(), tcp)
-  })
-  const tcp = pullNet.connect(server.listen(0, '127.0.0.1').address()?.port ?? 0, '127.0.0.1')
-  pull(tcp, doubleline.parse(), ann.createStream({ want: true }), doubleline.stringify(), tcp)
-  await Promise.all(names.map(async (name) => {
-    const store = await ann.open(name)
-    store.set('names').add(name)
-    await store.settled()
-  }))
-  await pub.close()
-  server.close()
-  const again = await roomsAt(t, 'pub', { journal })
-  t.deepEqual(again.names().sort(), [...names].sort())
-  for (const name of names) t.deepEqual([...(await again.open(name)).set('names').value], [name])
-})
+test(
+  "keeps rooms apart, also through a restart, when the README's pipeline carries names that are special elsewhere",
+  slow,
+  async (t) => {
+    const names = [
+      '.',
+      '..',
+      '../up',
+      'a/b',
+      'a\\b',
+      'CON',
+      'a',
+      'A',
+      'a.',
+      '%61',
+      '__proto__',
+      'constructor',
+      '"',
+      '$',
+      '?'.repeat(64)
+    ]
+    const journal = scratchFolder()
+    const [ann, pub] = [await roomsAt(t, 'ann'), await createRooms({ host: 'pub', journal })]
+    const server = pullNet.createServer((tcp) => {
+      pull(tcp, doubleline.parse(), pub.createStream({ allow: true }), doubleline.stringify(), tcp)
+    })
+    const tcp = pullNet.connect(server.listen(0, '127.0.0.1').address()?.port ?? 0, '127.0.0.1')
+    pull(tcp, doubleline.parse(), ann.createStream({ want: true }), doubleline.stringify(), tcp)
+    await Promise.all(names.map(async (name) => {
+      const store = await ann.open(name)
+      store.set('names').add(name)
+      await store.settled()
+    }))
+    await pub.close()
+    server.close()
+    const again = await roomsAt(t, 'pub', { journal })
+    t.deepEqual(again.names().sort(), [...names].sort())
+    for (const name of names) t.deepEqual([...(await again.open(name)).set('names').value], [name])
+  }
+)
 
 test('keeps text that is not ASCII when pull-json-doubleline gets one byte at a time', async (t) => {
   const [ann, pub] = [await roomsAt(t, 'änn'), await roomsAt(t, 'pub')]

@@ -8,11 +8,12 @@ import { createStore } from '../../index.js'
 import type { SessionError } from '../../lib/base/errors.js'
 import { createRooms } from '../../lib/rooms/index.js'
 import { duplexFaults } from '../../lib/sim/index.js'
+import { slow } from '../support/slow.js'
 import { join } from '../support/stores.js'
 import { Hand, namesOf } from './hand.js'
 import { minute, second, World } from './world.js'
 
-test('keeps the rules of pull-streams', async (t) => {
+test('keeps the rules of pull-streams', slow, async (t) => {
   const make = async () => {
     const world = new World()
     const { rooms } = await world.start('pub')

@@ -7,8 +7,8 @@ const { clearTimeout, setTimeout } = require('node:timers')
 const tape = require('tape')
 
 const { PART: part } = process.env
-/** A quick test that takes longer is named at the end of a run with `--verbose`. */
-const quickMsMax = 1_000
+/** A quick test that takes more CPU time is named at the end of a run with `--verbose`. Other processes hardly change that time. */
+const quickMsMax = 250
 /** A test without the option `timeout` fails after this time. It exceeds the deadline of a wait, whose error says more. */
 const timeoutMs = { quick: 120_000, other: process.env.SHARE === '1' ? 2_100_000 : 420_000 }
 
@@ -17,15 +17,16 @@ function test(...args) {
   const isOnce = args.some((arg) => arg?.isOnce === true)
   if (isSlow ? part === 'quick' : part === 'slow' || (part === 'histories' && isOnce)) return tape('left out', (t) => t.end())
   const one = tape(...args)
-  let startedAt = 0
+  let cpuAtStart
   one.once('prerun', () => {
-    startedAt = performance.now()
+    cpuAtStart = process.cpuUsage()
     one.comment('running')
   })
   if (args.every((arg) => arg?.timeout === undefined)) one.once('prerun', () => limit(one))
   one.once('end', () => {
-    const ms = Math.round(performance.now() - startedAt)
-    if (part === 'quick' && ms > quickMsMax) console.log(`# unmarked: ${ms} ms: ${one.name}`)
+    const { user, system } = process.cpuUsage(cpuAtStart)
+    const ms = Math.round((user + system) / 1_000)
+    if (part === 'quick' && cpuAtStart !== undefined && ms > quickMsMax) console.log(`# unmarked: ${ms} ms: ${one.name}`)
   })
   return one
 }

@@ -65,7 +65,7 @@ test('shows the value of each identity, in order, when many write, clear and del
   t.end()
 })
 
-test('forgets a value when it expires, or its identity is blocked', (t) => {
+test('forgets a value when it expires, or its identity is blocked', slow, (t) => {
   const { clock, pub, people } = crowd()
   for (const [i, host] of people.entries()) host.register('here').write(true, { expire: clock.date() + 1_000 * (i + 1) })
   clock.run(500)
@@ -79,7 +79,7 @@ test('forgets a value when it expires, or its identity is blocked', (t) => {
   t.end()
 })
 
-test('keeps readers apart when one modifies its Map, keeps an old one, or has a check', (t) => {
+test('keeps readers apart when one modifies its Map, keeps an old one, or has a check', slow, (t) => {
   const { pub } = crowd()
   const read = () => pub.me.by(pub.register<{ stars: number }>('like', {})).value
   const [first, modified] = [structuredClone(read()), read()]
@@ -100,7 +100,7 @@ test('keeps readers apart when one modifies its Map, keeps an old one, or has a 
   t.end()
 })
 
-test('reads only the values that have changed', (t) => {
+test('reads only the values that have changed', slow, (t) => {
   const { pub } = crowd()
   const likes = pub.me.by(pub.register('like'))
   likes.subscribe(() => {})

@@ -5,6 +5,7 @@ import test from 'tape'
 import { createBus } from '../../index.js'
 import { plant, replace } from '../sim/plant.js'
 import { Clock } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { ann, bob, carl, eve, give, Hand, hostOf, link, refusalsOf, seal, type Row, type Sealed } from './hosts.js'
 import { lookupsOf } from './lookups.js'
 
@@ -40,7 +41,7 @@ const attacks: Record<string, (now: number) => [Sealed[], Sealed[]]> = {
 }
 
 for (const [name, attack] of Object.entries(attacks)) {
-  test(`delays only the attacker's changes, and then converges, when it sends ${name}`, (t) => {
+  test(`delays only the attacker's changes, and then converges, when it sends ${name}`, slow, (t) => {
     const clock = new Clock()
     const [held, frame] = attack(clock.date())
     const [relay, host] = [

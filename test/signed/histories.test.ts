@@ -6,12 +6,17 @@ import { find } from '../sim/mutations.js'
 import { signedMutations } from '../sim/mutations/signed.js'
 import { plant, replace } from '../sim/plant.js'
 import { faultsIn, knownSeeds, seedsOf, testOnce, toldOf } from '../sim/seeds.js'
-import { slow } from '../support/slow.js'
+import { slow, slowAmong } from '../support/slow.js'
 import { signedHistory } from './history.js'
 import { stories } from './stories.js'
 
+const optionsOf = slowAmong(stories, [
+  'asks seldom when an author equivocates all the time',
+  'hands on one signature for 32 changes when their author started for each'
+])
+
 for (const [name, story] of Object.entries(stories)) {
-  test(name, (t) => {
+  test(name, optionsOf(name), (t) => {
     t.doesNotThrow(() => story())
     t.end()
   })

@@ -5,6 +5,7 @@ import pull from 'pull-stream'
 import test from 'tape'
 import type { Store } from '../../index.js'
 import { Clock } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { thrown } from '../support/thrown.js'
 import { ann, bob, eve, Hand, hostOf, link, Machine, record, refusalsOf, seal, type Host, type Row } from './hosts.js'
 
@@ -64,7 +65,7 @@ test('neither sends nor exports a cleared element', async (t) => {
   t.deepEqual([hand.changes.map(({ p }) => p), cellsOf(a)], [[['']], 1])
 })
 
-test('gives a cleared element the expiry of its new add', (t) => {
+test('gives a cleared element the expiry of its new add', slow, (t) => {
   const clock = new Clock()
   const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
   link(a, b)
@@ -82,7 +83,7 @@ test('gives a cleared element the expiry of its new add', (t) => {
   t.end()
 })
 
-test('has the whole share at once, also at a peer, when a set that filled it is cleared', (t) => {
+test('has the whole share at once, also at a peer, when a set that filled it is cleared', slow, (t) => {
   const clock = new Clock()
   const limits = { authorBytesMax: 1_500_000 }
   const [a, b] = [hostOf(clock, ann, { limits }), hostOf(clock, bob, { limits: { authorBytesMax: 1_130_000 } })]
@@ -103,7 +104,7 @@ test('has the whole share at once, also at a peer, when a set that filled it is 
   t.end()
 })
 
-test('brings no element back when a stranger replaces its clear with one that removes less', (t) => {
+test('brings no element back when a stranger replaces its clear with one that removes less', slow, (t) => {
   const clock = new SteppedClock()
   const host = hostOf(clock, bob)
   const hand = filledBy(clock, host)
@@ -115,7 +116,7 @@ test('brings no element back when a stranger replaces its clear with one that re
   t.end()
 })
 
-test('lets the cells wait when a clear arrives twice', (t) => {
+test('lets the cells wait when a clear arrives twice', slow, (t) => {
   const clock = new SteppedClock()
   const host = hostOf(clock, bob)
   const hand = filledBy(clock, host)
@@ -127,7 +128,7 @@ test('lets the cells wait when a clear arrives twice', (t) => {
 })
 
 for (const how of ['expires', 'is blocked']) {
-  test(`removes the name, and emits expire once, when a clear ${how} before its cells are dropped`, (t) => {
+  test(`removes the name, and emits expire once, when a clear ${how} before its cells are dropped`, slow, (t) => {
     const clock = new SteppedClock()
     const host = hostOf(clock, bob)
     const expire = clock.date() + 1_000
@@ -145,7 +146,7 @@ for (const how of ['expires', 'is blocked']) {
   })
 }
 
-test('keeps the cells that come again when an identity is blocked and followed meanwhile', (t) => {
+test('keeps the cells that come again when an identity is blocked and followed meanwhile', slow, (t) => {
   const clock = new Clock()
   const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
   link(a, b)
@@ -162,7 +163,7 @@ test('keeps the cells that come again when an identity is blocked and followed m
   t.end()
 })
 
-test('drops the rest, and can forward what stays, when a host restarts between two slices', (t) => {
+test('drops the rest, and can forward what stays, when a host restarts between two slices', slow, (t) => {
   const clock = new Clock()
   const machine = new Machine(clock, bob)
   const hand = filledBy(clock, machine.host)

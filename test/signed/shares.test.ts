@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { Clock } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { thrown } from '../support/thrown.js'
 import { ann, bob, carl, eve, give, hostOf, link, Machine, meet, person, refusalsOf, seal } from './hosts.js'
 import type { Host, Person, Sealed } from './hosts.js'
@@ -154,7 +155,7 @@ const fillers = {
 
 for (const [what, messagesOf] of Object.entries(fillers)) {
   const count = what === 'seals of overwrites' ? 11 : 20
-  test(`keeps room for a share when ${count} identities take all they can with ${what}`, (t) => {
+  test(`keeps room for a share when ${count} identities take all they can with ${what}`, slow, (t) => {
     const clock = new Clock()
     const [a, pub] = [hostOf(clock, ann, { limits }), hostOf(clock, bob, { limits })]
     give(clock, pub, crowd(count).flatMap(messagesOf))
@@ -211,7 +212,7 @@ for (const how of ['is blocked', 'is left out at a start'] as const) {
   })
 }
 
-test('raises the alarm before writes are refused when short lives fill the share with markers', (t) => {
+test('raises the alarm before writes are refused when short lives fill the share with markers', slow, (t) => {
   const clock = new Clock()
   const keeper = hostOf(clock, ann, { limits: { authorBytesMax: 40_000 } })
   const alarms: string[] = []

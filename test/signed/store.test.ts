@@ -6,6 +6,7 @@ import { createBus, createStore } from '../../index.js'
 import { budget, slidingWindow } from '../../lib/host/store/handles/index.js'
 import { signed } from '../../lib/signed/index.js'
 import { Clock, doneIn } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { join, storeAt } from '../support/stores.js'
 import { thrown } from '../support/thrown.js'
 import { ann, bob, carl, eve, give, Hand, hostOf, link, meet, net, record } from './hosts.js'
@@ -243,7 +244,7 @@ test('lets no write expire before the cells that it replaces', (t) => {
   t.end()
 })
 
-test('reports each name when many expire at once, and the listener reads a large set', (t) => {
+test('reports each name when many expire at once, and the listener reads a large set', slow, (t) => {
   const clock = new Clock()
   const a = hostOf(clock, ann)
   for (let i = 0; i < 100; i += 1) a.set('s').add(String(i))

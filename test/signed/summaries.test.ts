@@ -31,7 +31,7 @@ const phones = {
 }
 
 for (const [how, options] of Object.entries(phones)) {
-  test(`connects in 2 kB when nothing is new, and the phone ${how}`, (t) => {
+  test(`connects in 2 kB when nothing is new, and the phone ${how}`, slow, (t) => {
     const clock = new Clock()
     const hosts = equalHosts(clock, options, 100)
     const { length } = JSON.stringify(openingOf(clock, hosts))
@@ -58,7 +58,7 @@ test('sends neither follows nor digests when only a change is new', (t) => {
   t.end()
 })
 
-test('uses summaries only when both hosts know enough authors', (t) => {
+test('uses summaries only when both hosts know enough authors', slow, (t) => {
   const uses = [2, 1].map((fewer) => {
     const clock = new Clock()
     return openingOf(clock, equalHosts(clock, {}, summaryAuthorsMin - fewer)).some((frame) => 'summary' in frame)

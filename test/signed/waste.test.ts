@@ -4,11 +4,12 @@
 import test from 'tape'
 import { ignore } from '../../lib/base/pull.js'
 import { Clock } from '../support/clock.js'
+import { slow } from '../support/slow.js'
 import { ann, bob, carl, eve, give, Hand, hostOf, person, seal, type Host, type Sealed } from './hosts.js'
 import { copies, count, pubOf, wasteStories } from './waste-stories.js'
 
 for (const [name, story] of Object.entries(wasteStories)) {
-  test(name, (t) => {
+  test(name, slow, (t) => {
     t.doesNotThrow(() => story())
     t.end()
   })
@@ -23,7 +24,7 @@ test('ends the session when the peer sends more than 100 wrong signatures', (t) 
   t.end()
 })
 
-test('verifies about one wrong signature for each connect when the forger returns with new keys', (t) => {
+test('verifies about one wrong signature for each connect when the forger returns with new keys', slow, (t) => {
   const clock = new Clock()
   const { pub, seen } = pubOf(clock)
   const forged = copies(256, count(1, 'n', eve))

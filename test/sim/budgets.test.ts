@@ -27,7 +27,7 @@ for (const [sort, count, options] of sorts) {
   })
 }
 
-test('a host still receives spending rights when it sometimes runs without its journal', (t) => {
+test('a host still receives spending rights when it sometimes runs without its journal', slow, (t) => {
   const seeds = seedsOf(300)
   t.deepEqual(faultsIn(seeds, (seed) => budgets(seed, { strays: true })), [], toldOf(seeds))
   t.end()
@@ -41,7 +41,7 @@ for (const mutation of budgetMutations) {
   })
 }
 
-test('the host that stays gets all rights when the others close together', (t) => {
+test('the host that stays gets all rights when the others close together', slow, (t) => {
   const seeds = seedsOf(600)
   t.deepEqual(faultsIn([...seeds, ...knownSeeds(181)], closingBudgets), [], toldOf(seeds))
   t.end()
@@ -74,7 +74,7 @@ testOnce('the host that stays gets all rights back when it has just answered the
 })
 
 for (const mutation of closingMutations) {
-  testOnce(`finds the planted bug: ${mutation.name}`, (t) => {
+  testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {
     const found = find(mutation, 200, closingBudgets)
     t.notEqual(found, null, found === null ? 'no history up to 200 finds it' : `found by seed ${found}`)
     t.end()

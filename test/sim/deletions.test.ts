@@ -36,7 +36,7 @@ testOnce('accepts a count that arrives twice when the peer that hides a restore 
   t.end()
 })
 
-test('agrees on all cells when a restored host has sent old changes before its fork', (t) => {
+test('agrees on all cells when a restored host has sent old changes before its fork', slow, (t) => {
   t.deepEqual(faultsIn(knownSeeds(235, 406, 473), histories['journals are put back, copied and exported']), [])
   t.end()
 })
@@ -51,7 +51,7 @@ test("keeps an add that a peer's clear covers between two forks", (t) => {
   t.end()
 })
 
-test('is wrong only as documented when a peer has deleted all that a backup lacks', (t) => {
+test('is wrong only as documented when a peer has deleted all that a backup lacks', slow, (t) => {
   t.deepEqual(faultsIn(knownSeeds(456, 673, 1895), histories['a copy deletes before it meets a peer']), [])
   t.deepEqual(faultsIn(knownSeeds(92), histories['partitions last for a year']), [])
   t.deepEqual(faultsIn(knownSeeds(5827), histories['journals are put back, copied and exported']), [])

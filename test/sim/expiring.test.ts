@@ -10,11 +10,15 @@ import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
 import { slow } from '../support/slow.js'
 
 for (const audit of [false, true]) {
-  test(`hosts agree on expiring names, and keep nothing of them, ${audit ? 'with audits and long cuts' : 'without audits'}`, (t) => {
-    const seeds = seedsOf(Number(process.env['HISTORIES'] ?? 100))
-    t.deepEqual(faultsIn(seeds, (seed) => expiringHistory(seed, { audit })), [], toldOf(seeds))
-    t.end()
-  })
+  test(
+    `hosts agree on expiring names, and keep nothing of them, ${audit ? 'with audits and long cuts' : 'without audits'}`,
+    slow,
+    (t) => {
+      const seeds = seedsOf(Number(process.env['HISTORIES'] ?? 100))
+      t.deepEqual(faultsIn(seeds, (seed) => expiringHistory(seed, { audit })), [], toldOf(seeds))
+      t.end()
+    }
+  )
 }
 
 const mutations: Mutation[] = [

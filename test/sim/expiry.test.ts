@@ -7,10 +7,14 @@ import { mortalHistory, type MortalOptions } from './expiring-names.js'
 import { faultsIn, knownSeeds, seedsOf, testOnce } from './seeds.js'
 import { slow } from '../support/slow.js'
 
-test('hosts with skewed clocks agree on expired, extended and recreated names when no partition outlasts the grace period', (t) => {
-  t.deepEqual(faultsIn(seedsOf(600), mortalHistory), [])
-  t.end()
-})
+test(
+  'hosts with skewed clocks agree on expired, extended and recreated names when no partition outlasts the grace period',
+  slow,
+  (t) => {
+    t.deepEqual(faultsIn(seedsOf(600), mortalHistory), [])
+    t.end()
+  }
+)
 
 /** Counts the histories after which hosts hold different names. */
 function differing(seeds: readonly number[], options: MortalOptions): number {
@@ -29,7 +33,7 @@ testOnce(
   }
 )
 
-test('hosts agree on every name after long partitions, once the expiring names are gone', (t) => {
+test('hosts agree on every name after long partitions, once the expiring names are gone', slow, (t) => {
   // At the two known seeds hosts differ before that.
   t.deepEqual(faultsIn([...knownSeeds(87, 5089), ...seedsOf(200)], (seed) => mortalHistory(seed, { cuts: 3.5, rests: true })), [])
   t.end()

@@ -144,14 +144,14 @@ testOnce('a host sends a claim after it sent everything, even when that ends a f
   t.end()
 })
 
-testOnce('under overload every warm cell is sent, and claims are made', (t) => {
+testOnce('under overload every warm cell is sent, and claims are made', slow, (t) => {
   const { neverSent, claims } = overload()
   t.equal(neverSent, 0)
   t.ok(claims >= 2, `${claims} claims in 20 s`)
   t.end()
 })
 
-testOnce('without full passes the same overload starves cells and claims', (t) => {
+testOnce('without full passes the same overload starves cells and claims', slow, (t) => {
   const undo = plant([replace('how a sender begins a full pass', () => () => {})])
   const { neverSent, claims } = overload()
   undo()
@@ -160,7 +160,7 @@ testOnce('without full passes the same overload starves cells and claims', (t) =
   t.end()
 })
 
-testOnce('an idle reconnect takes at most 100 bytes each way plus the host names, for any number of authors', (t) => {
+testOnce('an idle reconnect takes at most 100 bytes each way plus the host names, for any number of authors', slow, (t) => {
   for (const lives of [3, 100]) {
     const { changes, bytesEachWay } = reconnect(lives)
     t.equal(changes, 0, `no change at ${lives} authors`)
@@ -175,7 +175,7 @@ testOnce('a change takes at most 100 bytes alone and 30 in a large batch, with a
   t.end()
 })
 
-testOnce('on a ring of eight with chords a write is sent at most 2E − (N − 1) times', (t) => {
+testOnce('on a ring of eight with chords a write is sent at most 2E − (N − 1) times', slow, (t) => {
   for (const together of [false, true]) {
     const { perWrite, most } = flood(together)
     t.ok(perWrite <= most, `${perWrite} of at most ${most}, ${together ? 'all at once' : 'one by one'}`)

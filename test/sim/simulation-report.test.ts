@@ -141,7 +141,7 @@ function dropping({ store }: SimHost): void {
   }
 }
 
-test('reports missed changes, also downstream, when a host drops every third change', (t) => {
+test('reports missed changes, also downstream, when a host drops every third change', slow, (t) => {
   const world = networkOf('abc', ['a-b', 'b-c'], {}, false)
   dropping(world.network.host('b'))
   for (let i = 1; i <= 9; i += 1) {

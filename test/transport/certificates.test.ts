@@ -95,7 +95,7 @@ test('presents a renewed TLS certificate, and keeps its links', { ...slow, skip 
   t.throws(() => transport.renew(authority.of('beta')), /ERR_OPTION: the new certificate is for "beta", but this host is "alpha"/)
 })
 
-test('presents a renewed certificate at tls://, unless it is of another host', { skip }, async (t) => {
+test('presents a renewed certificate at tls://, unless it is of another host', { ...slow, skip }, async (t) => {
   const [first, fresh] = [authority.of('alpha'), authority.of('alpha')]
   const transport = tls(first)
   const listen = async (): Promise<string> => {
@@ -110,7 +110,7 @@ test('presents a renewed certificate at tls://, unless it is of another host', {
   t.deepEqual([await shownAt(uri), await shownAt(await listen())], [fingerprint256, fingerprint256])
 })
 
-test('presents a renewed certificate at wss://', { skip }, async (t) => {
+test('presents a renewed certificate at wss://', { ...slow, skip }, async (t) => {
   const { cert, key } = authority.of('alpha')
   const transport = ws({ cert, key })
   const [uri] = await next(nodeOf(t, 'alpha', { listen: 'wss://127.0.0.1:0', transports: { wss: transport } }), 'listening')

@@ -42,7 +42,7 @@ test('links over tls:// and wss:// when the files are in DER, UTF-16 or reflowed
   }
 })
 
-test('names the format when a certificate or an authority is unreadable', { skip }, async (t) => {
+test('names the format when a certificate or an authority is unreadable', { ...slow, skip }, async (t) => {
   const alpha = authority.of('alpha', { address: '127.0.0.1' })
   const openssl = (line: string): Buffer => execFileSync('openssl', line.split(' '), { cwd: authority.folder })
   const pkcs12 = openssl('pkcs12 -export -in alpha.pem -inkey alpha.key -passout pass:')

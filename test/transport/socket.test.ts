@@ -12,6 +12,7 @@ import checker from 'pull-stream-protocol-checker'
 import type { Abort, Source } from '../../lib/base/pull.js'
 import { duplexOf } from '../../lib/transport/socket.js'
 import { ask, closed, connected, deferred, freePort, Manual, pair, readAll, soon } from '../support/loopback.js'
+import { slow } from '../support/slow.js'
 import { codeOf } from '../support/thrown.js'
 
 test('carries bytes both ways, and closes both ends', async (t) => {
@@ -180,7 +181,7 @@ test('stops pulling while the peer does not read, and resumes when it does', asy
   t.equal(bytes, size * total)
 })
 
-test('buffers a bounded amount while the source is not read', async (t) => {
+test('buffers a bounded amount while the source is not read', slow, async (t) => {
   const { peer, socket, ours } = await connected(t)
   const flood = Buffer.alloc(64 << 20)
   peer.end(flood)

@@ -8,6 +8,7 @@ import { authority } from '../support/carriers.js'
 import { skip } from '../support/certificates.js'
 import { deadlineMs } from '../support/deadline.js'
 import { deferred } from '../support/loopback.js'
+import { slow } from '../support/slow.js'
 
 /** Connects a plain TLS client. Returns the listener's error, or the host that it accepted. */
 async function verdict(t: Test, own: TlsOptions, client: Partial<TlsOptions>): Promise<string> {
@@ -27,7 +28,7 @@ async function verdict(t: Test, own: TlsOptions, client: Partial<TlsOptions>): P
   return promise
 }
 
-test('asks for the root certificate when ca has only an intermediate authority', { skip }, async (t) => {
+test('asks for the root certificate when ca has only an intermediate authority', { ...slow, skip }, async (t) => {
   const middle = authority.of('middle', { extension: 'basicConstraints=critical,CA:TRUE' })
   const [alpha, beta] = [authority.of('alpha', { signer: 'middle' }), authority.of('beta', { signer: 'middle' })]
   t.match(await verdict(t, alpha, beta), /intermediate authority: add the root certificate to ca/)
@@ -35,7 +36,7 @@ test('asks for the root certificate when ca has only an intermediate authority',
   t.match(await verdict(t, alpha, {}), /is missing/, 'a client without a certificate')
 })
 
-test('names extendedKeyUsage at both ends when a certificate is for servers only', { skip }, async (t) => {
+test('names extendedKeyUsage at both ends when a certificate is for servers only', { ...slow, skip }, async (t) => {
   const server = authority.of('beta', { extension: 'extendedKeyUsage=serverAuth' })
   const both = authority.of('alpha', { extension: 'extendedKeyUsage=serverAuth,clientAuth' })
   t.match(await verdict(t, both, server), /both serverAuth and clientAuth/)
@@ -51,7 +52,7 @@ test('names extendedKeyUsage at both ends when a certificate is for servers only
   t.equal(await dial(both), 'alpha')
 })
 
-test('refuses a certificate with an empty subject', { skip }, async (t) => {
+test('refuses a certificate with an empty subject', { ...slow, skip }, async (t) => {
   const nameless = authority.of('nameless', { subject: '/', address: '127.0.0.1' })
   t.match(await verdict(t, authority.of('alpha'), nameless), /names no host/)
   t.throws(() => tls(nameless), /ERR_OPTION.*names no host/)

@@ -5,6 +5,7 @@ import test from 'tape'
 import { tls, ws } from '../../lib/node/index.js'
 import { Authority, skip } from '../support/certificates.js'
 import { next, nodeOf } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
 
 const causes = [
   ['wss', 'ws', /without TLS.*ws:\/\//],
@@ -21,7 +22,7 @@ const causes = [
   ['tcp', 'wss', /expects TLS/]
 ] as const
 
-test('names the cause when the scheme is not that of the listener', { skip }, async (t) => {
+test('names the cause when the scheme is not that of the listener', { ...slow, skip }, async (t) => {
   const authority = new Authority()
   const [alpha, beta] = [authority.of('alpha', { address: '127.0.0.1' }), authority.of('beta')]
   for (const [dialled, listening, why] of causes) {

@@ -10,6 +10,7 @@ import { createStore, type CoreOptions, type Duplex, type Linkable, type Store, 
 import { connectionOf, replicate, type AnyStream, type ReplicateOptions } from '../../../lib/adapters/stream/index.js'
 import { Clock } from '../../support/clock.js'
 import { soon } from '../../support/loopback.js'
+import { slow } from '../../support/slow.js'
 import { codeOf, refuses } from '../../support/thrown.js'
 import { Mux } from './stand-ins.js'
 
@@ -154,7 +155,7 @@ test("leaves a stranger's control characters out of the warning", async (t) => {
   t.match(String(await soon(warning)), /red \[31m line/)
 })
 
-test('closes a port that waits for a busy peer when the store closes, or the replication is stopped', async (t) => {
+test('closes a port that waits for a busy peer when the store closes, or the replication is stopped', slow, async (t) => {
   for (const isStopped of [false, true]) {
     const [alpha, [near, far]] = [new Host(t, 'alpha'), ports(t)]
     const stop = alpha.join(near)
@@ -272,7 +273,7 @@ test('ends with ERR_RESET, once, when the socket of a Protomux closes or has clo
   t.deepEqual([alpha.ends, beta.ends], [['ERR_RESET'], ['ERR_RESET', 'ERR_RESET']])
 })
 
-test('sends about a megabyte ahead of a slow reader over a Protomux, and the rest later', async (t) => {
+test('sends about a megabyte ahead of a slow reader over a Protomux, and the rest later', slow, async (t) => {
   const limits = { changesPerSecondMax: 100, changesBurstMax: 1 }
   const [alpha, beta, ends] = [new Host(t, 'alpha'), new Host(t, 'beta', { limits }), Mux.pair()]
   alpha.join(ends[0])

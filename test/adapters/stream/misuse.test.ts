@@ -12,6 +12,7 @@ import { WebSocket, WebSocketServer } from 'ws'
 import { connectionOf, replicate, type AnyStream } from '../../../lib/adapters/stream/index.js'
 import { carries, sideOf } from '../../support/carrier-check.js'
 import { closed, deferred, pair, soon } from '../../support/loopback.js'
+import { slow } from '../../support/slow.js'
 import { refuses } from '../../support/thrown.js'
 
 function adviceFor(t: Test, carrier: unknown): string {
@@ -119,7 +120,7 @@ test('gives advice that works for a child process', async (t) => {
   await carriesOver(t, ...child.stdio.slice(4) as [Duplex, Duplex])
 })
 
-test('carries over a duplex without read, by the advice of its error', async (t) => {
+test('carries over a duplex without read, by the advice of its error', slow, async (t) => {
   const toPull = createRequire(import.meta.url)('stream-to-pull-stream') as { duplex(stream: unknown): AnyStream }
   const { peer, socket } = await pair(t)
   const old = Object.assign(new Stream(), {

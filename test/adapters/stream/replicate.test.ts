@@ -90,7 +90,7 @@ for (const [kind, make] of Object.entries(kinds)) {
 }
 
 for (const kind of ['Web Streams', 'async iterables', 'message ports']) {
-  test(`follows the pull-stream protocol over ${kind}`, async (t) => {
+  test(`follows the pull-stream protocol over ${kind}`, slow, async (t) => {
     const make = async () => {
       const ends = await (kinds[kind] as Make)(t)
       const [duplex, peer] = [connectionOf(ends[0]), connectionOf(ends[1])]

@@ -16,7 +16,7 @@ import { Thread } from './thread.js'
 
 export type Story = ((world: World) => Promise<void>) & { isSlow?: true }
 
-/** Marks stories that take over a second, so that `npm test` leaves them out. */
+/** Marks stories that are slow (test/support/slow.ts), so that `npm test` leaves them out. */
 export function slowStories<Stories extends Record<string, Story>>(stories: Stories): Stories {
   for (const story of Object.values(stories)) story.isSlow = true
   return stories

@@ -94,7 +94,7 @@ test('does not penalize resent changes when permissions keep changing', slow, (t
   t.end()
 })
 
-test('neither throttles nor disconnects a host when it catches up with 100,000 changes', (t) => {
+test('neither throttles nor disconnects a host when it catches up with 100,000 changes', slow, (t) => {
   const network = new Network({ seed: 4, links: { bytesPerMs: 100_000, windowBytes: 1 << 22 } })
   const fair = sessions(network)
   const [a, b] = [network.add('a'), network.add('b')]

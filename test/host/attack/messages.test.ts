@@ -143,7 +143,7 @@ test('loses no write when peers send changes under the life of this host', (t) =
   t.end()
 })
 
-test('answers a flood of asks and pings once per burst, without delaying other peers', (t) => {
+test('answers a flood of asks and pings once per burst, without delaying other peers', slow, (t) => {
   const target = new Target()
   for (let i = 0; i < 200; i += 1) target.store.counter(`name ${i}`).increment()
   const foe = target.foe()
@@ -193,7 +193,7 @@ test('disconnects a peer that resends the same changes, but not one that merely 
   t.end()
 })
 
-test('disconnects a peer that resends refused changes, whatever their code and number', (t) => {
+test('disconnects a peer that resends refused changes, whatever their code and number', slow, (t) => {
   const refused = [
     [changes(1, '', [1, 0])],
     [changes(1, 'x', [-1, 0])],
@@ -227,7 +227,7 @@ test('allows only a few resends when a peer excuses them with endless audits', (
   t.end()
 })
 
-test('answers a flood of audit messages one at a time, and rate-limits full passes', (t) => {
+test('answers a flood of audit messages one at a time, and rate-limits full passes', slow, (t) => {
   const target = new Target({ roundMs: 100_000 })
   for (let i = 0; i < 200; i += 1) target.store.counter(`name ${i}`).increment()
   const foe = target.foe({ f: ['g'] })

@@ -156,7 +156,7 @@ test('keeps a flood, a bus and a store apart when they share the streams of one 
   t.end()
 })
 
-test('forwards events through a relay that has only a store and keeps at most bufferMax', (t) => {
+test('forwards events through a relay that has only a store and keeps at most bufferMax', slow, (t) => {
   const clock = new Clock()
   const [a, c] = [busAt(clock, 'a'), busAt(clock, 'c')]
   const relay = createStore({ host: 'b', time: clock, now: clock.date, limits: { bufferMax: 50 } })

@@ -8,6 +8,7 @@ import type { Change } from '../../../lib/protocol/log/change.js'
 import { limits } from '../../../lib/base/limits.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { Clock } from '../../support/clock.js'
+import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'
 
 const { pingMs } = limits
@@ -24,7 +25,7 @@ class CountingClock extends Clock {
   }
 }
 
-test('hashes at most 2,500 values a round when idle, and usually has hashed all', (t) => {
+test('hashes at most 2,500 values a round when idle, and usually has hashed all', slow, (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'a')
   link(store, storeAt(clock, 'b'))
@@ -55,7 +56,7 @@ test('hashes at most 2,500 values a round when idle, and usually has hashed all'
   t.end()
 })
 
-test('uses one ping each way and two timers a round on an idle link, even right after a write', (t) => {
+test('uses one ping each way and two timers a round on an idle link, even right after a write', slow, (t) => {
   const clock = new CountingClock()
   const hub = storeAt(clock, 'hub')
   const peers = Array.from({ length: 20 }, (_, i) => storeAt(clock, `peer ${i}`))

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto'
 import test from 'tape'
 import type { Store } from '../../../index.js'
 import { Clock } from '../../support/clock.js'
+import { slow } from '../../support/slow.js'
 import { FakePeer, storeAt } from '../../support/stores.js'
 
 /** The hash as docs/spec/protocol.md defines it. */
@@ -27,7 +28,7 @@ const deeds: Record<string, (store: Store, turn: number) => unknown> = {
 }
 
 for (const [when, deed] of Object.entries(deeds)) {
-  test(`answers with the present hash of a large set when ${when}`, (t) => {
+  test(`answers with the present hash of a large set when ${when}`, slow, (t) => {
     const clock = new Clock()
     const store = storeAt(clock, 'a')
     for (let i = 0; i < 3_000; i += 1) store.set('s').add(`${i % 2 === 0 ? '😀' : '\uffee'}${i}`)

@@ -7,6 +7,7 @@ import type { Time } from '../../../lib/base/time.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { ann, bob, hostOf } from '../../signed/hosts.js'
 import { Clock } from '../../support/clock.js'
+import { slow } from '../../support/slow.js'
 
 /** A time without timers, whose turns the test runs one by one. */
 function turns(): Time & { turn(): boolean } {
@@ -39,7 +40,7 @@ function firstSync(peers: number, fill: (store: Store) => void): number[] {
 
 const sum = (counts: number[]): number => counts.reduce((all, count) => all + count)
 
-test('takes in a part of a first sync in each turn when the carrier never pauses', (t) => {
+test('takes in a part of a first sync in each turn when the carrier never pauses', slow, (t) => {
   const counts = firstSync(1, (store) => {
     for (let i = 0; i < 50_000; i += 1) store.counter(`name/${i}`).increment()
   })

@@ -110,7 +110,7 @@ test('imports an export into another store, once', async (t) => {
   await Promise.all([other.close(), alpha.close()])
 })
 
-test("exports and imports files through Node's streams, in chunks of any size", async (t) => {
+test("exports and imports files through Node's streams, in chunks of any size", slow, async (t) => {
   const alpha = filled()
   const path = join(root, 'alpha.ndjson')
   const positions: number[] = []
@@ -197,7 +197,7 @@ test('exports only new changes when it resumes, even for names that expire', asy
   await store.close()
 })
 
-test('refuses and counts invalid lines, and imports the others', async (t) => {
+test('refuses and counts invalid lines, and imports the others', slow, async (t) => {
   const alpha = filled()
   const { lines } = await text(alpha)
   const line = { author: 'x~1', seq: 1, kind: 'counter', name: 'n', body: [1, 0] }

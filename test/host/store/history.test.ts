@@ -5,6 +5,7 @@ import test from 'tape'
 import { link, type Filling, type Store, type StoreOptions } from '../../../index.js'
 import { budget } from '../../../lib/host/store/handles/index.js'
 import { Clock } from '../../support/clock.js'
+import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'
 
 /** Starts a host without a journal, lets it write, and stops it. */
@@ -64,7 +65,7 @@ test('counts names that will expire as history only when they are extended past 
   t.end()
 })
 
-test('estimates the history of a large store within 3 % when its names follow a regular pattern', (t) => {
+test('estimates the history of a large store within 3 % when its names follow a regular pattern', slow, (t) => {
   for (const period of [2, 5, 16]) {
     const store = storeAt(new Clock(), 'a')
     for (let i = 0; i < 16_000; i += 1) {
@@ -92,7 +93,7 @@ const days: [Filling['limit'], number, (clock: Clock, store: Store, day: number)
 ]
 
 for (const [limit, max, play] of days) {
-  test(`raises the alarm about halfway to ${limit}, and a few times later, when history grows`, (t) => {
+  test(`raises the alarm about halfway to ${limit}, and a few times later, when history grows`, slow, (t) => {
     const clock = new Clock()
     const store = storeAt(clock, 'a', { limits: { [limit]: max } })
     const alarms: (Filling & { day: number })[] = []

@@ -80,7 +80,7 @@ test('both throughs of the codec keep the rules of pull-streams', slow, async (t
   t.deepEqual(await throughFaults(() => ({ through: doubleline.stringify() }), { item: (i) => [i] }), [], 'stringify')
 })
 
-test('a connection over a socket keeps the rules of pull-streams', async (t) => {
+test('a connection over a socket keeps the rules of pull-streams', slow, async (t) => {
   const bytes = new Uint8Array(1)
   const make = async (): Promise<DuplexSubject> => {
     const { peer, socket } = await pair(t)
@@ -286,7 +286,7 @@ class Deaf extends Quiet implements Duplex<unknown, never> {
   }
 }
 
-test('the checker reports each rule that a duplex breaks', async (t) => {
+test('the checker reports each rule that a duplex breaks', slow, async (t) => {
   const items = { item: (i: number) => i, items: 100_000 }
   t.deepEqual(await duplexFaults(() => ({ duplex: new Deaf() }), items), [], 'a correct stream passes')
   const accused = async (Rude: new() => Deaf, ...rules: RegExp[]): Promise<void> => {

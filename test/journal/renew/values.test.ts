@@ -9,6 +9,7 @@ import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } fr
 import { renew, type RenewProgress } from '../../../lib/journal/index.js'
 import { sceneOf } from '../../client/stories.js'
 import { Clock } from '../../support/clock.js'
+import { slow } from '../../support/slow.js'
 import { thrown } from '../../support/thrown.js'
 import { close, entriesIn, exportOf, hold, kinds, placeOf, valuesOf, withHost } from './folders.js'
 
@@ -42,7 +43,7 @@ async function atPeer(store: Store, options: Partial<StoreOptions>): Promise<{ v
   return found
 }
 
-test('leaves one cell for each name or element when twenty authors wrote every kind', async (t) => {
+test('leaves one cell for each name or element when twenty authors wrote every kind', slow, async (t) => {
   const [at, now] = [placeOf(), new Clock().date]
   const texts = await pastAuthors(20, (store, i) => {
     store.counter('calls').increment(i - 3, { expire: now() + 5_000 })
@@ -120,7 +121,7 @@ test('renews counters of own numbers when it is given them, and copies them othe
   }
 })
 
-test('renews a store whose limits were raised, without being told them', async (t) => {
+test('renews a store whose limits were raised, without being told them', slow, async (t) => {
   const at = placeOf()
   const limits = { nameBytesMax: 2_000, partBytesMax: 2_000, bodyBytesMax: 3_000_000, digitsMax: 3_000, depthMax: 200 }
   const before = await withHost(at('old'), { limits }, (store) => {
@@ -215,7 +216,7 @@ test('renews a store when all its names are deleted', async (t) => {
   t.deepEqual([cells, await withHost(at('new'), { generation }, (store) => store.counter('calls').increment().value)], [0, 1])
 })
 
-test('reports each step several times when the journal is large', async (t) => {
+test('reports each step several times when the journal is large', slow, async (t) => {
   const [at, reports] = [placeOf(), [] as RenewProgress[]]
   await withHost(at('old'), {}, (store) => {
     for (let i = 0; i < 12_000; i += 1) store.counter(`n${i}`).increment()

@@ -4,6 +4,7 @@
 import test from 'tape'
 import { createNode as createPageNode } from '../../../lib/node/browser/index.js'
 import { createNode, type NodeOptions } from '../../../lib/node/index.js'
+import { slow } from '../../support/slow.js'
 import { thrown } from '../../support/thrown.js'
 import { Fleet, uriOf, type HostOptions } from './fleet.js'
 import { doubtsOf, line, membersOf } from './stories.js'
@@ -177,7 +178,7 @@ async function problemsOf(optionsOf: (name: string) => HostOptions, play?: (flee
   return problems.sort()
 }
 
-test('says once that a running member cannot be dialled, and why', async (t) => {
+test('says once that a running member cannot be dialled, and why', slow, async (t) => {
   const causes = [[uriOf(9), /refused/], [uriOf(1), /h1 answers there/], ['tcp://127.0.0.1:4000', /dials only/]] as const
   for (const [advertise, why] of causes) {
     const problems = await problemsOf(() => ({ advertise }))

@@ -146,7 +146,7 @@ test('links every pair behind a name, as 0.3.0 does, when linkedAddressesMax is 
   t.deepEqual([linkedShare(fleet), keptMax(fleet)], [1, 19])
 })
 
-test('keeps no further member, as 0.3.0 does, when only membersMax is raised', async (t) => {
+test('keeps no further member, as 0.3.0 does, when only membersMax is raised', slow, async (t) => {
   const fleet = new Fleet(1, { mesh: true, limits: { membersMax: 2_000 } })
   fleet.names.set('tcp://hub:4000', [uriOf(1)])
   fleet.start('hub')

@@ -17,7 +17,7 @@ testOnce('a mesh of 30 hosts stays together when the only known host is killed',
   t.deepEqual((await scenarios['stays together when the only known host is killed'](30, 1)).faults, [])
 })
 
-test('says only what is true of its members in random histories', async (t) => {
+test('says only what is true of its members in random histories', slow, async (t) => {
   const seeds = seedsOf(30)
   const faults: string[] = []
   for (const seed of seeds) faults.push(...(await meshHistory(seed)).map((fault) => `seed ${seed}: ${fault}`))

@@ -4,6 +4,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import test from 'tape'
 import { plant, replace, type Patch } from '../../sim/plant.js'
+import { slowAmong } from '../../support/slow.js'
 import { Fleet } from './fleet.js'
 import { stories } from './stories.js'
 
@@ -84,8 +85,14 @@ const mutations: [name: string, story: keyof typeof stories, patch: Patch][] = [
   ]
 ]
 
+const optionsOf = slowAmong(stories, [
+  'finds a missing member soon among many names that have closed',
+  "passes counts on in a ring of hosts that hold back each other's changes",
+  'passes counts on over a link that is slower than its writer'
+])
+
 for (const [name, { play, sees }] of Object.entries(stories)) {
-  test(name, async (t) => {
+  test(name, optionsOf(name), async (t) => {
     const fleet = new Fleet(1)
     t.deepEqual(await play(fleet), sees)
     t.deepEqual(fleet.errors, [])

@@ -301,13 +301,13 @@ testOnce('all hosts order any two values of a cell the same way', (t) => {
   t.end()
 })
 
-test('hosts converge after random histories with conflicting values, and connected authors keep their own values', (t) => {
+test('hosts converge after random histories with conflicting values, and connected authors keep their own values', slow, (t) => {
   const seeds = seedsOf(80)
   t.deepEqual(faultsIn(seeds, doubleHistory), [], toldOf(seeds))
   t.end()
 })
 
-testOnce('counts values when a host is idle, not while changes flow', (t) => {
+testOnce('counts values when a host is idle, not while changes flow', slow, (t) => {
   const { network, hosts: [a] } = line('ab')
   if (a === undefined) return t.fail('there is a host')
   const { checksums } = replicaOf(a.store)

@@ -275,7 +275,7 @@ test('cells that differ in anything but their values have different hashes, and 
   t.end()
 })
 
-test('cells with similar names and seqs have different sums, spread evenly over both lanes and all buckets', (t) => {
+test('cells with similar names and seqs have different sums, spread evenly over both lanes and all buckets', slow, (t) => {
   const { log, digest } = new Subject()
   const author = log.meet('α~1')
   const name = log.names.add('counter', 'x')

@@ -102,7 +102,7 @@ class Pair {
   }
 }
 
-test('a first sync costs as much with audits as without, except for the checksums in pings', (t) => {
+test('a first sync costs as much with audits as without, except for the checksums in pings', slow, (t) => {
   const [audited, plain] = [true, false].map((audit) => {
     const pair = new Pair(count, audit)
     const cost = pair.join()
@@ -131,7 +131,7 @@ test('repairing a host that lost everything costs little more than a first sync'
   t.end()
 })
 
-test('each host sends its content at most once when one of them lost every second name', (t) => {
+test('each host sends its content at most once when one of them lost every second name', slow, (t) => {
   const pair = new Pair(count)
   pair.join()
   const { changes } = pair.lose((name) => /[02468]$/.test(name))
@@ -140,7 +140,7 @@ test('each host sends its content at most once when one of them lost every secon
   t.end()
 })
 
-test('finds one wrong name in two round trips of about 900 bytes, or two and a half among a million names', (t) => {
+test('finds one wrong name in two round trips of about 900 bytes, or two and a half among a million names', slow, (t) => {
   const more = process.env.NAMES === undefined ? [] : [Number(process.env.NAMES)]
   for (const names of [1_000, count, ...more]) {
     const pair = new Pair(names)

@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { Network, type SimHost } from '../../../lib/sim/index.js'
+import { slow } from '../../support/slow.js'
 import { codeOf } from '../../support/stores.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { flip } from '../../support/corrupt-cell.js'
@@ -52,7 +53,7 @@ async function settled<Value>(network: Network, promise: Promise<Value>): Promis
   return 'never'
 }
 
-test('confirms any number of names concurrently', async (t) => {
+test('confirms any number of names concurrently', slow, async (t) => {
   const network = new Network({ seed: 1 })
   const [a, b] = [network.add('a').store, network.add('b').store]
   network.link('a', 'b')

@@ -35,7 +35,7 @@ test(`keeps the same single link at both ends, and loses none needlessly, in ${r
   t.end()
 })
 
-test(`keeps and expects a host again when it is back after leaving, in ${leaveRounds} rounds from seed ${from}`, (t) => {
+test(`keeps and expects a host again when it is back after leaving, in ${leaveRounds} rounds from seed ${from}`, slow, (t) => {
   const failed: string[] = []
   for (let seed = from; seed < from + leaveRounds && failed.length < 5; seed += 1) {
     const faults = runLeaveRound(seed)

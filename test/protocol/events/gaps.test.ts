@@ -17,10 +17,11 @@ import {
 } from '../../../index.js'
 import { eventName } from '../../../lib/protocol/kinds/event.js'
 import { Clock } from '../../support/clock.js'
+import { slow } from '../../support/slow.js'
 import { FakePeer } from '../../support/stores.js'
 import { busAt } from '../../host/bus/buses.js'
 
-test('delivers the newest 1,000 of 5,000 events emitted during a partition, and reports the rest as gap and drops', (t) => {
+test('delivers the newest 1,000 of 5,000 events emitted during a partition, and reports the rest as gap and drops', slow, (t) => {
   const clock = new Clock()
   const [a, b] = [busAt(clock, 'a'), busAt(clock, 'b')]
   const cut = link(a.bus, b.bus)

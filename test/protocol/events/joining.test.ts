@@ -5,6 +5,7 @@ import test from 'tape'
 import { Network } from '../../../lib/sim/index.js'
 import { gapAfterMs, joiningBehindRelays, joiningHost } from '../../sim/join-during-events.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
+import { slow } from '../../support/slow.js'
 
 test('delivers every event over a sound link when another host joins', (t) => {
   const seeds = seedsOf(400)
@@ -12,7 +13,7 @@ test('delivers every event over a sound link when another host joins', (t) => {
   t.end()
 })
 
-test('delivers every event behind relays when another host joins', (t) => {
+test('delivers every event behind relays when another host joins', slow, (t) => {
   const seeds = seedsOf(300)
   t.deepEqual(faultsIn(seeds, joiningBehindRelays), [], toldOf(seeds))
   t.end()
@@ -45,7 +46,7 @@ function behindSlowRelay(events: number): { gaps: number; doneAfterS: number } {
   return found
 }
 
-test('waits for a slow relay while it brings missing events, but only for ten seconds', (t) => {
+test('waits for a slow relay while it brings missing events, but only for ten seconds', slow, (t) => {
   t.equal(behindSlowRelay(50).gaps, 0)
   const { gaps, doneAfterS } = behindSlowRelay(400)
   t.ok(gaps > 0 && doneAfterS < 20, `${gaps} gaps, and the last event after ${doneAfterS} s`)

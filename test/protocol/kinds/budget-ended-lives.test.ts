@@ -281,7 +281,7 @@ test('restores rights from a journal, but not from a copy of it', (t) => {
   t.end()
 })
 
-test('closes quickly when all hosts without journals close at the same moment', (t) => {
+test('closes quickly when all hosts without journals close at the same moment', slow, (t) => {
   for (const size of [2, 3, 8]) {
     const network = new Network({ seed: size, links: { latencyMs: 1 }, hosts: { kinds: [budget] } })
     const stores = Array.from({ length: size }, (_, i) => network.add(`h${i}`).store)

@@ -437,7 +437,7 @@ function* pairs(facts: readonly Fact[]): Generator<{ both: [Fact, Fact]; standin
   }
 }
 
-test('sums the live changes for any two changes of a counter, in either order', (t) => {
+test('sums the live changes for any two changes of a counter, in either order', slow, (t) => {
   const most = Number.MAX_SAFE_INTEGER
   const counts = [0, 1, 7, most]
   for (const [kind, text] of [['counter', (n: number) => n], ['counter:bigint', String]] as const) {

@@ -29,7 +29,7 @@ function runProcesses(
   }
 }
 
-test('stays small when each new process adds the same elements', (t) => {
+test('stays small when each new process adds the same elements', slow, (t) => {
   const [clock, limits] = [new Clock(), { elementsMax: 21 }]
   const lasting = storeAt(clock, 'lasting', { limits })
   const tags = Array.from({ length: 20 }, (_, i) => `tag ${i}`)
@@ -40,7 +40,7 @@ test('stays small when each new process adds the same elements', (t) => {
   t.end()
 })
 
-test('stays small when each new process adds the same elements and closes in that turn', (t) => {
+test('stays small when each new process adds the same elements and closes in that turn', slow, (t) => {
   const clock = new Clock()
   const lasting = storeAt(clock, 'lasting')
   const tags = Array.from({ length: 10 }, (_, i) => `tag ${i}`)

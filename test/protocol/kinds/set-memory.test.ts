@@ -35,7 +35,7 @@ test('holds few cells when one host, or two in turn, add and remove an element r
   t.end()
 })
 
-test('holds one cell when deletes by any hosts have emptied the set', (t) => {
+test('holds one cell when deletes by any hosts have emptied the set', slow, (t) => {
   const clock = new Clock()
   const stores = chain(clock, 'α', 'β', 'γ')
   for (let turn = 0; turn < 6; turn += 1) {

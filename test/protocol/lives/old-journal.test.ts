@@ -15,6 +15,7 @@ import { Clock } from '../../support/clock.js'
 import { plant, replace, type Patch } from '../../sim/plant.js'
 import { faultsIn, from, seedsOf, toldOf } from '../../sim/seeds.js'
 import { hello, made } from '../../sim/world.js'
+import { slow } from '../../support/slow.js'
 import { FakePeer } from '../../support/stores.js'
 
 const limits = { pingMs: 500, timeoutMs: 4_000, haveMs: 20, askMs: 200 }
@@ -136,7 +137,7 @@ function found(t: Test, name: string, patches: Patch[], cut = false): void {
   }
 }
 
-test('finds the planted bugs of recovery', (t) => {
+test('finds the planted bugs of recovery', slow, (t) => {
   found(t, 'new writes are sent to a peer that knows lost own changes', [
     replace('whether the peer knows own changes that this host lost', () => () => false)
   ])

@@ -12,6 +12,7 @@ import { sha256 } from '../../../lib/base/sha256.js'
 import { bytesOf, exceeds, isWellFormed } from '../../../lib/base/utf8.js'
 import { heapAfterGc } from '../../support/gc.js'
 import { character, holds } from '../../support/property.js'
+import { slow } from '../../support/slow.js'
 
 type Write = { kind: string; name: string; part: string; by: number; late: boolean; again: boolean }
 
@@ -128,7 +129,7 @@ test('holds the latest change in every cell, and lists the same changes in every
   t.end()
 })
 
-test('keeps the indexes correct when many changes are overwritten and dropped between reads', (t) => {
+test('keeps the indexes correct when many changes are overwritten and dropped between reads', slow, (t) => {
   const pair = new Pair()
   for (let i = 0; i < 30_000; i += 1) {
     pair.write({ kind: 'counter', name: `n${(i * i) % 53}`, part: '', by: i % 2, late: false, again: i % 11 === 0 })
@@ -443,7 +444,7 @@ function logOf(count: number): Log {
   return log
 }
 
-test('takes little memory when it has few changes', (t) => {
+test('takes little memory when it has few changes', slow, (t) => {
   const before = heapAfterGc()
   const logs = Array.from({ length: 500 }, () => logOf(10))
   const bytes = (heapAfterGc() - before) / logs.length

@@ -17,6 +17,7 @@ import { VirtualClock } from '../../../lib/sim/clock.js'
 import { rejected } from '../../journal/places.js'
 import { until } from '../../support/nodes.js'
 import { plant, replace, type Patch } from '../../sim/plant.js'
+import { slow } from '../../support/slow.js'
 import { FakePeer, storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
 import { scratchFolder } from '../../support/scratch.js'
@@ -393,7 +394,7 @@ test('the checksum in a ping covers only changes that are in the journal', (t) =
   t.end()
 })
 
-test('a host still sends claims, questions and audits when it writes again right after every flush', (t) => {
+test('a host still sends claims, questions and audits when it writes again right after every flush', slow, (t) => {
   const network = new Network({ links: { latencyMs: 5, redialMs: 20, streams: [{ expected: true }, { expected: true }] } })
   const [a, b] = [network.add('a', { journal: { writeMs: 1 } }), network.add('b')]
   const write = (): void => {

@@ -42,13 +42,13 @@ test('takes a write after a clear when the set had filled the share of its autho
   t.end()
 })
 
-test('takes an event after a clear when the set had filled the share of its author', (t) => {
+test('takes an event after a clear when the set had filled the share of its author', slow, (t) => {
   const [a] = clearedAtShare(new Clock())
   t.equal(thrown(() => createBus({ gossip: a.core }).emit('cleared', 'x'.repeat(2_000))), null)
   t.end()
 })
 
-test('hands over a budget after a clear when the set had filled the share of its author', (t) => {
+test('hands over a budget after a clear when the set had filled the share of its author', slow, (t) => {
   const clock = new Clock()
   const [a, b] = clearedAtShare(clock)
   void a.close({ leave: true })
@@ -92,7 +92,7 @@ test('exports no element of a deleted set', async (t) => {
   t.deepEqual([text.includes('secret'), text.includes('"name":"s"')], [false, true])
 })
 
-test('drops a set within a few clears when it is cleared again and again in one turn', (t) => {
+test('drops a set within a few clears when it is cleared again and again in one turn', slow, (t) => {
   const store = storeAt(new Clock(), 'a')
   fill(store, 'old', 20_000)
   for (let i = 0; i < 10; i += 1) {
@@ -121,7 +121,7 @@ test('lists only the cells that it drops at once when a large set is cleared', (
   t.end()
 })
 
-test('proves a cleared set equal when only one host has dropped its cells', async (t) => {
+test('proves a cleared set equal when only one host has dropped its cells', slow, async (t) => {
   const clock = new Clock()
   const [a, b] = [storeAt(clock, 'a'), storeAt(clock, 'b')]
   link(a, b)

@@ -590,7 +590,7 @@ function tests(): void {
   let estranged: string[] = []
   console.log(`# fuzz.test.ts: SEED=${seed} FUZZ=${framesMax}`)
 
-  test('accepts a corrupted frame or ends with a code, stays intact, and then syncs with honest hosts', (t) => {
+  test('accepts a corrupted frame or ends with a code, stays intact, and then syncs with honest hosts', slow, (t) => {
     const tree = new Tally()
     const told = fuzz(framesMax, new Dice(seed), tree)
     estranged = told.estranged
@@ -612,7 +612,7 @@ function tests(): void {
     t.end()
   })
 
-  testOnce('handles a change of a set in linear time, not quadratic', (t) => {
+  testOnce('handles a change of a set in linear time, not quadratic', slow, (t) => {
     const shapes: [what: string, part: string, bodyOf: (i: number) => unknown][] = [
       ['adds of one element', '=e', () => [1, {}]],
       ['cells that removed something', '=e', (i) => [1, { [`b${i}~1`]: 1 }]],

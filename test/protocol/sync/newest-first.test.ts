@@ -26,7 +26,7 @@ test('gets the oldest changes first without the option', async (t) => {
   t.deepEqual(reader.set('list').values(), elements)
 })
 
-test('has the newest 30 messages after one frame when 50 authors have written', async (t) => {
+test('has the newest 30 messages after one frame when 50 authors have written', slow, async (t) => {
   const chat = await Chat.open('plain', 50)
   chat.talk(3_000)
   t.ok(chat.join(chat.host('reader', { newestFirst: true }))[0]?.hasNewest)
@@ -46,7 +46,7 @@ test('gets every change once when its sessions are cut', slow, (t) => {
 })
 
 for (const sort of ['plain', 'private'] as const) {
-  test(`keeps the latest events in order when more arrive than fit, in a ${sort} store`, async (t) => {
+  test(`keeps the latest events in order when more arrive than fit, in a ${sort} store`, slow, async (t) => {
     const { heard, kept } = eventsAfterJoin(await Chat.open(sort, 0))
     const all = Array.from({ length: 300 }, (_, i) => i)
     t.deepEqual(heard, all)

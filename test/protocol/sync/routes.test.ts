@@ -43,14 +43,14 @@ test('keeps duplicates low over time when hosts seldom write', slow, (t) => {
   t.end()
 })
 
-test('delivers over another connection within half a second when the fastest falls silent', (t) => {
+test('delivers over another connection within half a second when the fastest falls silent', slow, (t) => {
   const [left, right] = [latestAfterSilence('left'), latestAfterSilence('right')]
   t.ok(Math.max(left, right) <= 700, `${left} ms and ${right} ms`)
   t.ok(Math.min(left, right) <= 100, 'and if another falls silent, nobody notices')
   t.end()
 })
 
-test('delivers held-back changes when events of their author overtook them', (t) => {
+test('delivers held-back changes when events of their author overtook them', slow, (t) => {
   t.equal(lostBehindEvents(), 0)
   t.end()
 })
@@ -74,7 +74,7 @@ function busyTriangle(): { stores: Store[]; run: (ms: number) => void } {
   return { stores, run }
 }
 
-test('releases held-back changes when a caller waits for peers', async (t) => {
+test('releases held-back changes when a caller waits for peers', slow, async (t) => {
   const { stores: [a, b, c], run } = busyTriangle() as { stores: [Store, Store, Store]; run: (ms: number) => void }
   run(6_000)
   const done: string[] = []
@@ -171,7 +171,7 @@ test('detects such mutual waiting after one wait of at most half a second', slow
   t.end()
 })
 
-test('relies on one route again within seconds after it failed once', (t) => {
+test('relies on one route again within seconds after it failed once', slow, (t) => {
   const network = new Network({ seed: 1 })
   for (const name of ['writer', 'left', 'right', 'reader']) network.add(name)
   const [, , left] = [['writer', 'left'], ['writer', 'right'], ['left', 'reader'], ['right', 'reader']].map((

@@ -12,6 +12,7 @@ import { waitForLock } from '../../../lib/rooms/page/lock-wait.js'
 import { defineGlobals, PageStorage } from '../../journal/page-storage.js'
 import { close, held, rejected, write } from '../../journal/places.js'
 import { seed } from '../../support/seed.js'
+import { slow } from '../../support/slow.js'
 
 const many = Array.from({ length: 3_000 }, (_, i): Entry => [`key ${i}`, `value ${i}.`.padEnd(100)])
 
@@ -103,7 +104,7 @@ test('needs few records for many entries, for a single change, and after most en
   t.ok(recordsOf(storage).size < 10, 'also after many visits')
 })
 
-test('opens and renames format 1 without space to pack it, packs it later, and then refuses older pages', async (t) => {
+test('opens and renames format 1 without space to pack it, packs it later, and then refuses older pages', slow, async (t) => {
   const storage = new PageStorage(t)
   await storeInOldFormat(many)
   const [journals, whole] = [await tabOf(storage), textOf(Object.fromEntries(many))]
@@ -119,7 +120,7 @@ test('opens and renames format 1 without space to pack it, packs it later, and t
   t.deepEqual([await rejected(journals.open('chat')), storage.openCount], ['ERR_JOURNAL', 0], 'refuses a newer format')
 })
 
-test('stops packing format 1 when the browser reports little space, and goes on when it reports much', async (t) => {
+test('stops packing format 1 when the browser reports little space, and goes on when it reports much', slow, async (t) => {
   const storage = new PageStorage(t)
   await storeInOldFormat(many)
   const [journals, whole] = [await tabOf(storage), textOf(Object.fromEntries(many))]

@@ -112,7 +112,7 @@ test('reads all rooms on a full disk, refuses writes, and recovers by itself', s
   await Promise.all([again.close(), pub.close()])
 })
 
-test('drops a room to free a full disk', async (t) => {
+test('drops a room to free a full disk', slow, async (t) => {
   const disk = smallDisk(t, '512k')
   if (disk === null) return
   const ann = await Host.start('ann', join(disk, 'data'))

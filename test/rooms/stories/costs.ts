@@ -102,6 +102,7 @@ export const costStories = {
 
   'keeps about openMax rooms loaded, and serves all, when a client brings ten times as many': {
     right: { isBounded: true, lacking: [] },
+    isSlow: true,
     async play(world) {
       const [ann, pub] = [await world.start('ann'), await world.start({ host: 'pub', limits: { openMax: 3 } })]
       for (const name of numbered(30)) await ann.add(1, name)
@@ -141,6 +142,7 @@ export const costStories = {
 
   'loads at the allowed pace when a client brings many rooms at once': {
     right: { isPaced: true, rooms: 40 },
+    isSlow: true,
     async play(world) {
       const [ann, pub] = [await world.start('ann'), await world.start({ host: 'pub', limits: { loadsPerSecondMax: 2 } })]
       for (const name of numbered(40)) await ann.add(1, name)

@@ -154,6 +154,7 @@ export const rightsStories = {
 
   'keeps a room closed most of the time, and still delivers other writes, when one write is forbidden': {
     right: { isMostlyClosed: true, counts: [21, 21] },
+    isSlow: true,
     async play(world) {
       const authorize = (): { write: (change: { name: string }) => boolean } => ({ write: ({ name }) => name === 'n' })
       const [ann, pub] = await pair(world, 'ann', { host: 'pub', options: () => ({ authorize }) })

@@ -12,6 +12,7 @@ import { Shelf } from '../../../lib/sim/journal.js'
 import { realTime } from '../../../lib/base/time.js'
 import { until } from '../../support/deadline.js'
 import { scratchFolder } from '../../support/scratch.js'
+import { slow } from '../../support/slow.js'
 import { thrown } from '../../support/thrown.js'
 import { ann, bob, carl, net, type Person } from '../hosts.js'
 
@@ -150,7 +151,7 @@ test("acts on the open room when a room's options make a new graph at a review",
   await store.close()
 })
 
-test('keeps a room with a stray pending on a stream with whole, names the remedy, and finishes after it', async (t) => {
+test('keeps a room with a stray pending on a stream with whole, names the remedy, and finishes after it', slow, async (t) => {
   for (const remedy of ['follow', 'prune'] as const) {
     const graph = followGraph()
     const roomsOf = ({ keys }: Person, follow: FollowGraph | 'all') =>

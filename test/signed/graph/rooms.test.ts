@@ -5,8 +5,9 @@ import test from 'tape'
 import { followGraph, signed } from '../../../lib/signed/index.js'
 import { minute, World } from '../../rooms/world.js'
 import { ann, bob, carl, eve, net, person, type Person } from '../hosts.js'
+import { slow } from '../../support/slow.js'
 
-test('ends the session of a closed room only after the last hop, also when other rooms wait', async (t) => {
+test('ends the session of a closed room only after the last hop, also when other rooms wait', slow, async (t) => {
   const world = new World()
   const names = ['a', 'b', 'c']
   const start = ({ keys }: Person, host: string, follow: () => Parameters<typeof signed>[0]['follow'], limits = {}) =>

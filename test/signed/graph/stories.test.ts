@@ -167,7 +167,7 @@ test('shows what a stray has edited and deleted meanwhile once it returns, and r
   t.end()
 })
 
-test('keeps the session, and sends nothing twice, when a friend comes and goes again and again', (t) => {
+test('keeps the session, and sends nothing twice, when a friend comes and goes again and again', slow, (t) => {
   for (const holder of ['pub', 'phone'] as const) {
     const limits = { repeatsMax: 1 }
     const { world, anns, eves } = village({ limits })
@@ -250,7 +250,7 @@ test('drops a blocked identity at the start when a crash came before the walk', 
   t.end()
 })
 
-test('brings everything back after many blocks and unfollows on one link', (t) => {
+test('brings everything back after many blocks and unfollows on one link', slow, (t) => {
   const { world, anns } = village()
   const [pub, laptop] = [pubOf(world, anns), world.device(ann)]
   for (const one of [anns, laptop]) world.link(one, pub, { lagMs: 30 })
@@ -325,7 +325,7 @@ test('ignores what is no identity in the list of a friend', (t) => {
   t.end()
 })
 
-test('says what strays take when the store is full, and goes on after prune', (t) => {
+test('says what strays take when the store is full, and goes on after prune', slow, (t) => {
   const { world, anns, bobs, eves } = village({ limits: { bytesMax: 100_000 } })
   eves.post(200, 'x'.repeat(500))
   const pub = pubOf(world, eves)
@@ -346,7 +346,7 @@ test('says what strays take when the store is full, and goes on after prune', (t
   t.end()
 })
 
-test('no longer calls the store full once a block on another device has made space', (t) => {
+test('no longer calls the store full once a block on another device has made space', slow, (t) => {
   const { world, anns, eves } = village({ limits: { bytesMax: 100_000 } })
   eves.post(200, 'x'.repeat(500))
   world.meet(anns, eves)
@@ -358,7 +358,7 @@ test('no longer calls the store full once a block on another device has made spa
   t.end()
 })
 
-test('calls the store full only while it refuses changes, also after posts have expired', (t) => {
+test('calls the store full only while it refuses changes, also after posts have expired', slow, (t) => {
   const { world, anns, eves } = village({ limits: { bytesMax: 100_000 } })
   const fill = (round: number): void => {
     const expire = eves.store.now() + dayMs
