@@ -15,7 +15,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { chmodSync, cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -41,6 +41,8 @@ const within = (paths) => (file) => paths.some((path) => file.startsWith(path))
 
 const copy = mkdtempSync(join(tmpdir(), 'pg-'))
 process.on('exit', () => remove(copy))
+// Some tests act as other users.
+chmodSync(copy, 0o755)
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1))
 
 /** Copies the repository, with all mutants of the area in place, and returns the mutants. */

@@ -220,7 +220,7 @@ test('is neither coherent nor settled through a peer on the same device when the
 })
 
 for (const state of ['idle', 'used by another host']) {
-  test(`delivers more rooms at close than the pub's openMax when the pub is ${state}`, slow, async (t) => {
+  test(`delivers more rooms at close than the pub's openMax when the pub is ${state}`, async (t) => {
     const world = new World()
     const [ann, pub] = [await world.start('ann'), await world.start({ host: 'pub', limits: { openMax: 3 } })]
     const stores = await world.wait(Promise.all(namesOf(12).map((name) => ann.rooms.open(name))))
