@@ -13,7 +13,7 @@ import type { Each, Entry } from '../../protocol/persistence/journal.js'
 import { crc32 } from './crc.js'
 
 /**
- * A record's type: `h` file head, `s` start of a process, `e` its clean end, `p` put, `d` delete.
+ * A record's type: `h` file head, `s` start of a process or key of an image, `e` its clean end, `p` put, `d` delete.
  *
  * An unknown mark counts as damage, so a new mark needs a higher `version` in reading.ts. Older
  * versions refuse such a file, so no host could downgrade. A new type of entry needs no new mark:

@@ -23,7 +23,7 @@ import { isRemoval } from '../../protocol/signed/footprints.js'
 import { BodyEncoder, commonKinds, type Kinds } from './bodies.js'
 import { encodeKeys, type Contents } from './encode-keys.js'
 import type { CellsPiece, Emit, KeyValue } from './pieces.js'
-import { sealItemsOf, type Still, type StillWrites } from './still.js'
+import { sealItemsOf, type Still, type StillExpiries, type StillWrites } from './still.js'
 
 /** The costs in the steps of base/slices.ts. They include encrypting the piece. */
 const [cellSteps, entrySteps, blockSteps, charsPerStep] = [2, 3, 200, 128]
@@ -33,10 +33,9 @@ type AuthorSum = { readonly index: number; readonly series: RankIndex<Change>; o
 export class Encoder {
   readonly #table: Names
   readonly #authors = new Map<Author, AuthorSum>()
-  /** The latest `expire` among the cells of a name, by its row in the new table. */
-  readonly #latestExpires = new Map<number, Expire>()
-  /** The rows of the new table's names that have an expiry. */
-  readonly #expiring = new Set<number>()
+  /** By a name's row in the new table: the latest `expire` among its cells, and whether it has an expiry. */
+  readonly #latestExpires: Expire[] = []
+  readonly #hasExpiry: Uint8Array
   readonly #arrivals: RankIndex<Change>
   /** For each row of the new table, the cell's row in the still. */
   readonly #oldRows: Int32Array
@@ -57,6 +56,7 @@ export class Encoder {
     this.#table = new Names(hashKey)
     this.#arrivals = this.#newIndex(null)
     this.#oldRows = new Int32Array(still.rows.length)
+    this.#hasExpiry = new Uint8Array(still.rows.length)
     this.#bodies = new BodyEncoder(emit)
     this.#contents = {
       kind: (name) => kinds.kind(name),
@@ -71,13 +71,13 @@ export class Encoder {
     for (const writes of still.unconfirmed) yield* this.#forEach(byCell(writes.earlier), (some) => this.#addEarlier(some, writes))
     yield* this.#forEach(still.rows, (row) => this.#addCell(still.names.cells.at(row)))
     if (offsetOf(this.#cellCount) > 0) this.#emitCells()
-    yield* this.#forEach(still.expiries, ({ row, expire, isEnded }) => this.#addExpiry(row, expire, isEnded))
+    for (const expiries of still.expiries) yield* this.#forEach(expiries.rows.keys(), (i) => this.#addExpiry(expiries, i))
     yield* this.#forEach(still.seals?.fields ?? [], ([number, field]) => this.#addEntry([sealKey(number), JSON.stringify(field)]))
     yield* this.#emitRanks(null, this.#arrivals)
     for (const { index, series } of this.#authors.values()) yield* this.#emitRanks(index, series)
     const contents: Contents = {
       bodyAt: (row) => still.names.cells.bodyIn(this.#oldRows[row] as number),
-      hasExpiry: ({ row }) => this.#expiring.has(row)
+      hasExpiry: ({ row }) => this.#hasExpiry[row] === 1
     }
     for (const scope of still.scopes) yield* encodeKeys(table, contents, scope, this.emit)
     const groups = new Map([...table.groups.values()].map((group, index) => [group, index]))
@@ -143,7 +143,7 @@ export class Encoder {
     this.#oldRows[row] = cell.row
     name.add(author, part).write(cell.seq, expire, null, row + 1, 0)
     this.#arrivals.add(row, row + 1)
-    if (expire !== null) this.#latestExpires.set(name.row, latest(this.#latestExpires.get(name.row) ?? null, expire))
+    this.#latestExpires[name.row] = latest(this.#latestExpires[name.row] ?? null, expire)
     this.#countCell(kind, cell, body, row)
     this.#addSeal(cell)
     this.#steps += cellSteps + (text.length + part.length + this.#bodies.add(kind, part, body)) / charsPerStep
@@ -184,11 +184,13 @@ export class Encoder {
   }
 
   /** The cells of most names say all about their expiry. The others need their entry. */
-  #addExpiry(oldRow: number, expire: Expire, isEnded: boolean): void {
-    const { kind, text } = this.still.names.at(oldRow)
+  #addExpiry({ rows, expires, areEnded }: StillExpiries, i: number): void {
+    const [expire = null, isEnded = false] = [expires[i], areEnded[i]]
+    const { kind, text } = this.still.names.at(rows[i] as number)
     const name = this.#table.find(kind, text)
-    const isImplied = name !== undefined && name.twin === undefined && !isEnded && this.#latestExpires.get(name.row) === expire
-    if (name !== undefined) this.#expiring.add(name.row)
+    const isImplied = name !== undefined && name.twin === undefined && !isEnded && expire !== null &&
+      this.#latestExpires[name.row] === expire
+    if (name !== undefined) this.#hasExpiry[name.row] = 1
     this.#steps += 1
     if (!isImplied) this.#addEntry([nameKey({ kind, text }), JSON.stringify(isEnded ? [expire] : expire)])
   }

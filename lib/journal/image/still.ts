@@ -23,8 +23,8 @@ import type { KeyValue } from './pieces.js'
 /** The seals that the journal stores. The columns are by row, and the number 0 means none. */
 export type StillSeals = { numbers: Float64Array; places: Uint8Array; fields: Map<number, SealField | null> }
 
-/** What the journal stores of a name's `Expiry`. */
-export type StillExpiry = { row: number; expire: Expire; isEnded: boolean }
+/** What the journal stores of the expiries in one block of names, as columns. */
+export type StillExpiries = { rows: number[]; expires: Expire[]; areEnded: boolean[] }
 
 /** The earlier contents of one life's unconfirmed cells. Those of one cell are neighbours in `earlier`. */
 export type StillWrites = Pick<UnconfirmedWrites, 'isOwn' | 'since' | 'publishedTo'> & { earlier: Change[] }
@@ -36,7 +36,7 @@ export type Still = {
   readonly rows: Int32Array
   /** The log's latest arrival. */
   readonly end: number
-  readonly expiries: readonly StillExpiry[]
+  readonly expiries: readonly StillExpiries[]
   /** Null unless the store is signed. */
   readonly seals: StillSeals | null
   readonly unconfirmed: readonly StillWrites[]
@@ -57,7 +57,7 @@ export function stillOf(replica: Replica, writer: JournalWriter, scopes: readonl
     names: copyOfNames(log.names),
     rows,
     end: log.end,
-    expiries: expiriesOf(log.names),
+    expiries: log.names.blocks.map(expiriesOf),
     seals: signing && sealsOf(signing, rows, log.names.cells.blocks.length * blockRows),
     unconfirmed: replica.unconfirmed?.records.map(copyOfWrites) ?? [],
     entries: [...entriesOf(replica, false), ...writer.aside.entries, ...writer.visits, heldEntry(own, Infinity, own.series.size)],
@@ -116,14 +116,15 @@ function copyInto<B extends Block>(copy: B, block: B): B {
   return copy
 }
 
-function expiriesOf({ blocks }: Names): StillExpiry[] {
-  const found: StillExpiry[] = []
-  for (const { first, expiries } of blocks) {
-    expiries?.forEach((expiry, i) => {
-      if (expiry !== null) found.push({ row: first + i, expire: expiry.expire, isEnded: expiry.ended !== false })
-    })
-  }
-  return found
+function expiriesOf({ first, expiries }: NameBlock): StillExpiries {
+  const columns: StillExpiries = { rows: [], expires: [], areEnded: [] }
+  expiries?.forEach((expiry, i) => {
+    if (expiry === null) return
+    columns.rows.push(first + i)
+    columns.expires.push(expiry.expire)
+    columns.areEnded.push(expiry.ended !== false)
+  })
+  return columns
 }
 
 function sealsOf({ seals, identity }: Signing, rows: Int32Array, rowsMax: number): StillSeals {
