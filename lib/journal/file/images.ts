@@ -41,8 +41,8 @@ export interface Images extends JournalImage {
   makeSpace(bytes: number): void
   /** Call after each batch. */
   afterWrite(error: Error | null): void
-  /** Removes the image, and gives up the next one. Call before a compaction begins. */
-  discard(): void
+  /** Removes the image, and gives up the next one. Call before a compaction begins. `reason` is for `debug`. */
+  discard(reason: string): void
   /** Resolves when no file of the image is open. */
   close(): Promise<void>
 }

@@ -17,7 +17,8 @@ type OnEnd = (outcome: Tie | Error) => void
 
 export class Draft implements ImageDraft {
   readonly key = newKey()
-  isCurrent = true
+  /** Why the draft was given up; null until then. */
+  #whyGivenUp: string | null = null
   /** Null until `write` is called. It never rejects. */
   writing: Promise<void> | null = null
 
@@ -29,6 +30,10 @@ export class Draft implements ImageDraft {
     private readonly onEnd: OnEnd
   ) {}
 
+  get isCurrent(): boolean {
+    return this.#whyGivenUp === null
+  }
+
   write(position: Position, crc: number): void {
     const tie = { ...this.fingerprint, position, crc }
     this.writing = this.#writeFile(tie).then(() => this.onEnd(tie), (error: unknown) => {
@@ -38,8 +43,8 @@ export class Draft implements ImageDraft {
   }
 
   /** Ends the work at its next pause. */
-  giveUp(): void {
-    this.isCurrent = false
+  giveUp(reason: string): void {
+    this.#whyGivenUp = reason
   }
 
   async #writeFile(tie: Tie): Promise<void> {
@@ -76,7 +81,7 @@ export class Draft implements ImageDraft {
   }
 
   #checkCurrent(): void {
-    if (!this.isCurrent) throw new Error('it gave way to a compaction, a close, or writes that need the disk')
+    if (this.#whyGivenUp !== null) throw new Error(this.#whyGivenUp)
   }
 }
 

@@ -152,6 +152,8 @@ export function crcOfRange(file: Bytes, before: number, from: number, to: number
 }
 
 function keyAt(journal: Bytes, position: number): Buffer {
+  // A loss of power can leave a file of zeros.
+  if (position === 0) throw new Error('it is damaged or incomplete')
   const scan = new Scan(journal)
   scan.at = Math.min(position, journal.size)
   const { imageKey } = scan.next() === 's' ? JSON.parse(scan.text) as { imageKey?: unknown } : {}

@@ -63,8 +63,6 @@ export class ImageKeeper implements Images {
   #hasLeftovers = true
   #bytesUntilSpaceCheck = 0
   #isClosing = false
-  /** A close ends a running scrub, and the writer then no longer says that it is due. */
-  #wasScrubDue = false
 
   constructor(private readonly disk: Disk, private readonly options: ImageKeeperOptions) {
     options.schedule.onWake = () => this.#review()
@@ -134,6 +132,8 @@ export class ImageKeeper implements Images {
         file.close()
       }
     } catch (error) {
+      // The disk's errors speak of the journal, and have the system's error as their cause.
+      if (isGossipError(error) && error.cause instanceof Error) return `it cannot be read: ${error.cause.message}`
       return error instanceof Error ? error.message : String(error)
     }
   }
@@ -168,9 +168,11 @@ export class ImageKeeper implements Images {
     if (!this.#isAsked || host === null || extent === null || writer?.hasCellCount !== true) return undefined
     const { replica, fingerprint } = host
     this.#isAsked = false
+    // This frees the keys of lists that the app has not opened.
+    this.#shortcuts = null
     if (!this.#isClosing) this.options.schedule.rest(extent)
     try {
-      const still = stillOf(replica, writer, this.#scopes, writer.isScrubDue || this.#wasScrubDue)
+      const still = stillOf(replica, writer, this.#scopes)
       this.#draft = new Draft(this.disk, replica, still, fingerprint, (outcome) => this.#endDraft(outcome))
       return this.#draft
     } catch (error) {
@@ -194,8 +196,7 @@ export class ImageKeeper implements Images {
     if (this.#bytesUntilSpaceCheck > 0 || (this.#tie === null && this.#draft === null)) return
     this.#bytesUntilSpaceCheck = spaceCheckBytes
     if (this.#hasSpace((this.#file?.bytes ?? 0) + bytes + spaceCheckBytes)) return
-    this.#trace('removes its image', 'the disk is nearly full')
-    this.discard()
+    this.discard('the disk is nearly full')
   }
 
   /** This waits for the first write, because a store that refuses the journal must change nothing. */
@@ -209,25 +210,27 @@ export class ImageKeeper implements Images {
     // The batch has failed, or went to a new file, so the draft's key was not stored.
     if (this.#draft?.writing === null) this.#draft = null
     // The disk may be full, and the retry can use the image's space.
-    if (isGossipError(error) && error.code === 'ERR_DISK') this.discard()
+    if (isGossipError(error) && error.code === 'ERR_DISK') this.discard('a write has failed')
     else this.#review()
   }
 
-  discard(): void {
+  discard(reason: string): void {
+    if (this.#tie !== null) this.#trace('removes its image', reason)
     this.#tie = null
     this.#isAsked = false
-    this.#draft?.giveUp()
+    this.#draft?.giveUp(reason)
     for (const name of [imageName, partName]) removeQuietly(this.disk, name)
   }
 
-  beforeClose(): void {
+  askAtClose(): boolean {
+    if (this.#isClosing) return false
     const { schedule } = this.options
     const extent = this.#extent
     this.#isClosing = true
-    this.#wasScrubDue = this.#writer?.isScrubDue === true
     this.#isAsked = false
     schedule.stop()
     if (extent !== null && this.#draft === null && schedule.isDueAtClose(extent)) this.#ask(extent)
+    return this.#isAsked
   }
 
   async close(): Promise<void> {
@@ -235,7 +238,7 @@ export class ImageKeeper implements Images {
     const extent = this.#extent
     this.#isClosing = true
     schedule.stop()
-    if (extent === null || !schedule.canCloseWait(extent)) this.#draft?.giveUp()
+    if (extent === null || !schedule.canCloseWait(extent)) this.#draft?.giveUp('the store is closing')
     await this.#draft?.writing
   }
 

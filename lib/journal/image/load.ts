@@ -54,7 +54,7 @@ export function loadImage(replica: Replica, { pieces, runs }: Content, each: Eac
   replica.kind('register').witness?.(new Written(summary.stampMax, null))
   loadSeals(replica, blocks)
   if (summary.isScrubDue) replica.erasures.note()
-  const shortcuts = new Shortcuts(replica, log.size, summary.isTidy)
+  const shortcuts = new Shortcuts(replica, summary.isTidy)
   for (const piece of pieces) if (piece.type === 'scope' || piece.type === 'keys') shortcuts.addSorted(piece)
   const eachLater = watchingRemovals(log.names, shortcuts, each)
   for (const [key, value] of entries) eachLater(key, value)

@@ -18,16 +18,22 @@ import type { KeyChunk, KeysPiece, ScopePiece } from './pieces.js'
 /** The keys of the lists under one prefix, and the rows of the names that have no such key. */
 type SortedScope = ScopePiece & { lists: Map<string, KeyChunk[]> }
 
+/** To find more changes than these would block for too long. A plain scan can pause. */
+const changesMax = 100_000
+
 export class Shortcuts {
   #scopes: SortedScope[] = []
   /** The rows of the names that have lost a cell in the journal's tail. */
   readonly #shrunk = new Set<number>()
+  /** The number of the image's cells, and the log's latest arrival at that time. */
+  readonly #cellCount: number
+  readonly #end: number
 
-  /**
-   * @param cellCount the cells of the image
-   * @param isTidy whether none of those was waiting to be dropped
-   */
-  constructor(private readonly replica: Replica, private readonly cellCount: number, private readonly isTidy: boolean) {}
+  /** Call it when the log holds exactly the image's cells. `isTidy` says that none of those was waiting to be dropped. */
+  constructor(private readonly replica: Replica, private readonly isTidy: boolean) {
+    this.#cellCount = replica.log.size
+    this.#end = replica.log.end
+  }
 
   /** The keys follow their scope. */
   addSorted(piece: ScopePiece | KeysPiece): void {
@@ -59,8 +65,8 @@ export class Shortcuts {
     // A sorter that has scanned some of a scope's lists can no longer take their keys.
     const overlaps = (other: string): boolean => other.startsWith(prefix) || prefix.startsWith(other)
     this.#scopes = this.#scopes.filter((one) => one.offset !== offset || !overlaps(one.prefix))
-    if (scope === undefined) return undefined
     const { log } = this.replica
+    if (scope === undefined || log.end - this.#end > changesMax) return undefined
     const isIntact = this.#intactTest(sorter)
     const unsorted = new Set([...scope.unsorted, ...this.#changedNames()])
     const leaveOut = (row: number): void => void unsorted.add(nameRowOf(log, row))
@@ -76,7 +82,7 @@ export class Shortcuts {
   #changedNames(): Set<number> {
     const { log, log: { names } } = this.replica
     const rows = new Set<number>()
-    log.arrivals.after(this.cellCount, ({ row }) => {
+    log.arrivals.after(this.#cellCount, ({ row }) => {
       const nameRow = nameRowOf(log, row)
       const twinRow = names.blocks[nameRow >> blockBits]?.twins?.[offsetOf(nameRow)] ?? noRow
       rows.add(nameRow)

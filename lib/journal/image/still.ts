@@ -50,7 +50,7 @@ export type Still = {
 }
 
 /** Call it only when the journal is about to hold exactly the host's present state. */
-export function stillOf(replica: Replica, writer: JournalWriter, scopes: readonly Scope[], isScrubDue: boolean): Still {
+export function stillOf(replica: Replica, writer: JournalWriter, scopes: readonly Scope[]): Still {
   const { log, own, signing } = replica
   const rows = rowsByArrival(replica)
   return {
@@ -62,7 +62,7 @@ export function stillOf(replica: Replica, writer: JournalWriter, scopes: readonl
     unconfirmed: replica.unconfirmed?.records.map(copyOfWrites) ?? [],
     entries: [...entriesOf(replica, false), ...writer.aside.entries, ...writer.visits, heldEntry(own, Infinity, own.series.size)],
     scopes: [...scopes],
-    isScrubDue,
+    isScrubDue: writer.isScrubDue,
     isTidy: replica.dropQueue.isEmpty
   }
 }

@@ -6,6 +6,7 @@ import { createStore, type Store } from '../../../index.js'
 import { records } from '../../../lib/records/index.js'
 import { signed } from '../../../lib/signed/index.js'
 import { ann, bob, link, type Person } from '../../signed/hosts.js'
+import { slow } from '../../support/slow.js'
 import { Machine } from './machine.js'
 
 const dayMs = 86_400_000
@@ -31,6 +32,19 @@ test('a long list is complete in the turn of a start, if the app had it open whe
   const windowAt = (store: Store): string => postsOf(store).newest(2).value.map(({ text }) => text).join('')
   t.equal(windowAt(start(machine)), '2499 2498 ')
   t.equal(windowAt(createStore({ host: 'alpha', ...machine.open({ isOn: false }) })), '', 'a plain start is still scanning')
+})
+
+test('a list that is first opened after over 100,000 changes is scanned in slices', slow, async (t) => {
+  const machine = new Machine()
+  const posts = postsOf(start(machine))
+  for (let i = 0; i < 2_500; i += 1) posts.insert({ text: 'a' })
+  await machine.writeImage()
+  machine.kill()
+  for (const [changes, rowsAtOnce] of [[100_000, 1], [100_001, 0]] as const) {
+    const store = start(machine)
+    for (let i = 0; i < changes; i += 1) store.counter('hot').increment()
+    t.deepEqual([postsOf(store).newest(1).value.length, postsOf(store).value.length], [rowsAtOnce, 2_500])
+  }
 })
 
 test('a list shows the inserts, moves and deletions that came after its image', async (t) => {

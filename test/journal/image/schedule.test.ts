@@ -43,10 +43,9 @@ test('a tail of an eighth brings the next image, and a shorter one does after an
   t.equal(images(), 3)
 })
 
-test('a close writes an image, unless the store is small', async (t) => {
+test('a close writes an image, also of writes in its own turn, unless the store is small', async (t) => {
   for (const [counters, expected] of [[490, 0], [500, 1]] as const) {
     const { machine, store, images } = hostWith(counters)
-    await machine.run()
     await machine.finish(store.close())
     t.equal(images(), expected)
   }

@@ -83,6 +83,7 @@ type Misfit = { spoil?(machine: Machine): unknown; options?: Partial<StoreOption
 const misfits: [what: string, why: RegExp, Misfit][] = [
   ['is missing', /there is none/, { spoil: ({ disk }) => disk.remove(imageName) }],
   ['is empty', /incomplete/, { spoil: ({ disk }) => disk.plant(imageName, new Uint8Array(0)) }],
+  ['is all zeros', /damaged/, { spoil: ({ disk }) => disk.plant(imageName, new Uint8Array(4_096)) }],
   ['lacks its end', /incomplete/, { spoil: (it) => it.disk.plant(imageName, bytesOf(it, imageName).slice(0, -23)) }],
   ['has a flipped bit in its position', /compacted or replaced/, { spoil: (it) => flipBit(it, imageName, 0) }],
   ['has a flipped bit in the middle', /damaged/, { spoil: (it) => flipBit(it, imageName, 0.5) }],
