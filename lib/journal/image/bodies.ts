@@ -147,8 +147,8 @@ export class FrozenBlock implements FrozenBodies {
   thaw(i: number): unknown {
     const { block, block: { bodies } } = this
     const run = runAt(this.#runs.keys(), i)
-    // The row was cleared, or is new.
-    if (run === undefined || bodies[i] !== undefined) return bodies[i]
+    // The row is new.
+    if (run === undefined) return undefined
     const readBytes = (this.#runs.get(run) as number) + run.bytesAt(i)
     bodies[i] = run.bodyAt(i, block)
     this.#runs.set(run, readBytes)
