@@ -32,24 +32,20 @@ export function ratiosOf(results: readonly Result[]): string {
   ].join('\n')
 }
 
-/** Returns the main wins and losses as two lists. Each ratio is rounded against pull-gossip. */
+/** Returns the main wins and losses as two lists. Each ratio is written as in the scoreboard. */
 export function headlineOf(results: readonly Result[]): string {
-  const ratioOf = (row: string, what: string, rival: string, round: (ratio: number) => number): string[] => {
+  const ratioOf = (row: string, what: string, rival: string): string[] => {
     const found = results.find((one) => one.row === row)?.verdicts.find((one) => one.what === what)
-    if (found === undefined) return []
-    const ratio = found.median < 2 ? round(10 * found.median) / 10 : round(found.median)
-    return [`${shown(ratio)} × ${rival}`]
+    return found === undefined ? [] : [`${shown(found.median)} × ${rival}`]
   }
-  const rate = (row: string, what: string, rival: string): string[] => ratioOf(row, what, rival, Math.floor)
-  const cost = (row: string, what: string, rival: string): string[] => ratioOf(row, what, rival, Math.ceil)
 
-  const inBulk = ['yjs', 'scuttlebutt', 'Loro', 'TinyBase'].flatMap((rival) => rate('store', `ours / ${rival}`, rival))
-  const saturated = rate('saturated', 'ours / scuttlebutt, the flooding rival', 'scuttlebutt')
-  const delay = cost('latency', 'p50: ours / EBT', 'epidemic-broadcast-trees, its nearest rival')
-  const start = cost('social', 'a start at 30,000: ours / ssb-db2', 'ssb-db2')
-  const thread = cost('social', 'the first thread at 30,000: ours / ssb-db2', 'ssb-db2')
+  const inBulk = ['yjs', 'scuttlebutt', 'Loro', 'TinyBase'].flatMap((rival) => ratioOf('store', `ours / ${rival}`, rival))
+  const saturated = ratioOf('saturated', 'ours / scuttlebutt, the flooding rival', 'scuttlebutt')
+  const delay = ratioOf('latency', 'p50: ours / EBT', 'epidemic-broadcast-trees, its nearest rival')
+  const start = ratioOf('social', 'a start at 30,000: ours / ssb-db2', 'ssb-db2')
+  const thread = ratioOf('social', 'the first thread at 30,000: ours / ssb-db2', 'ssb-db2')
   const list = ['TinyBase', 'yjs'].flatMap((rival) =>
-    cost('records', `CPU of the first window: ours at 300,000 / ${rival}`, rival)
+    ratioOf('records', `CPU of the first window: ours at 300,000 / ${rival}`, rival)
   )
   return [
     'pull-gossip is faster at these:',
