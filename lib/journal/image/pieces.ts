@@ -73,7 +73,7 @@ export type NamesPiece = {
   type: 'names'
   used: number
   packed: string
-  starts: Uint32Array<ArrayBuffer>
+  starts: Uint32Array
   group: number
   groups: number[] | null
   firsts: Int32Array
