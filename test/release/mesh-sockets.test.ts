@@ -123,6 +123,7 @@ forEachRelease('a mesh with hosts', (project, version) => {
     const isLinked = (node: GossipNode): boolean => node.peers().filter(({ synced }) => synced).length === 3
     await until('all are linked', () => nodes.every((node) => isLinked(node) && node.store.coherent))
     await until('all agree', () => nodes.every((node) => node.store.counter('calls').value === 4))
+    await until('all have the whole list', () => nodes.every((node) => node.members().length === 4))
     t.deepEqual(nodes.map(there), Array(4).fill('h0,h1,h2,h3'))
     await Promise.all(nodes.splice(2).map((node) => node.close()))
     await until('both are closed', () => nodes.every((node) => there(node) === 'h0,h1' && node.store.coherent))
