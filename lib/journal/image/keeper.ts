@@ -51,7 +51,7 @@ export class ImageKeeper implements Images {
   #logging: Logging = {}
   /** The journal's file; null while it has none. */
   #file: Appender | null = null
-  /** The tie of the image in the folder; null if there is none that fits the journal. */
+  /** The tie of the image in the folder; null if no image fits the journal. */
   #tie: Tie | null = null
   #draft: Draft | null = null
   /** Null unless the host has started from an image. */
@@ -118,7 +118,7 @@ export class ImageKeeper implements Images {
     const { replica, fingerprint: { build, options } } = host
     try {
       const file = this.disk.reader(imageName)
-      if (file === null) return 'there is none'
+      if (file === null) return 'there is no image'
       try {
         const reader = new ImageReader(watched(file, beforeRead), journal)
         const { tie } = reader

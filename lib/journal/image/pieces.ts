@@ -1,5 +1,5 @@
 /**
- * Defines the content of an image: a list of small pieces, each of which survives a structured clone.
+ * Defines the content of an image: a list of small pieces that survive a structured clone.
  *
  * An image says the same as a journal that was compacted at that moment. The cells and their names
  * are columns, in the form in which a start would have built them from that journal. So the cell

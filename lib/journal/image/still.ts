@@ -107,7 +107,7 @@ function copyOfCells(block: CellBlock): CellBlock {
   return Object.assign(copy, { frozen: block.frozen instanceof FrozenBlock ? block.frozen.copyFor(copy) : null })
 }
 
-/** Finds the columns by itself, so that a new one cannot be forgotten. */
+/** Finds the columns automatically, so that a new one cannot be forgotten. */
 function copyInto<B extends Block>(copy: B, block: B): B {
   for (const [field, value] of Object.entries(block) as [string, unknown][]) {
     const isColumn = Array.isArray(value) || value instanceof Int32Array

@@ -18,7 +18,7 @@ export interface Sorter {
   /** The rows of hidden identities are in no list. */
   readonly port: { readonly hidden: { has(identity: Identity): boolean } }
   readonly keys: {
-    /** Gives a list without keys its keys, as sorted chunks of which none is empty. */
+    /** Gives a list without keys its keys, as sorted chunks. No chunk is empty. */
     load(list: string, chunks: string[][]): void
   }
   /** The sort key of a register, if the index needs no more than that key. Otherwise null, or undefined if it is no part of a row. */

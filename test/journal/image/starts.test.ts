@@ -81,7 +81,7 @@ test('a set keeps its order over a start from an image, and a plain start after 
 type Misfit = { spoil?(machine: Machine): unknown; options?: Partial<StoreOptions>; keeper?: Partial<ImageKeeperOptions> }
 
 const misfits: [what: string, why: RegExp, Misfit][] = [
-  ['is missing', /there is none/, { spoil: ({ disk }) => disk.remove(imageName) }],
+  ['is missing', /there is no image/, { spoil: ({ disk }) => disk.remove(imageName) }],
   ['is empty', /incomplete/, { spoil: ({ disk }) => disk.plant(imageName, new Uint8Array(0)) }],
   ['is all zeros', /damaged/, { spoil: ({ disk }) => disk.plant(imageName, new Uint8Array(4_096)) }],
   ['lacks its end', /incomplete/, { spoil: (it) => it.disk.plant(imageName, bytesOf(it, imageName).slice(0, -23)) }],
