@@ -1,12 +1,13 @@
 /**
- * Holds that the built package keeps an image by default, and that every release opens such a folder.
+ * Holds that the built package keeps an image by default, and that every release opens such a folder
+ * and syncs with its host.
  */
 import { copyFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { format } from 'node:util'
 import test from 'tape'
 import type * as Main from '../../index.js'
-import { createStore } from '../../index.js'
+import { createStore, link } from '../../index.js'
 import type * as Journals from '../../lib/journal/index.js'
 import { openJournal } from '../../lib/journal/index.js'
 import { lack } from '../support/lack.js'
@@ -56,6 +57,30 @@ forEachRelease('opens a folder with an image', (project, version) => {
     t.match(last.start, /without an image.*compacted or replaced/)
     t.equal(last.store.counter('n0').value, 4)
     await last.store.close()
+  })
+
+  test(`${version} gets all values from a host that has started from an image, and sends its own`, async (t) => {
+    const folder = scratchFolder()
+    const old = await project.load<typeof Main>('.')
+    const { store: first } = await startIn(folder)
+    const texts = Array.from({ length: 600 }, (_, i) => `text ${i}`)
+    for (const text of texts) first.register(text).write(text)
+    first.counter('calls').increment(2)
+    first.set('letters').add('a')
+    await first.close()
+
+    const { store: restarted, start } = await startIn(folder)
+    const peer = old.createStore({ host: 'beta' })
+    peer.counter('calls').increment(3)
+    peer.set('letters').add('b')
+    link(restarted, peer)
+    await Promise.all([restarted.settled(), peer.settled()])
+    t.match(start, /starts from an image/)
+    for (const store of [restarted, peer]) {
+      t.deepEqual(texts.map((text) => store.register(text).value), texts)
+      t.deepEqual([store.counter('calls').value, store.set('letters').values().sort()], [5, ['a', 'b']])
+    }
+    await Promise.all([restarted.close(), peer.close()])
   })
 })
 
