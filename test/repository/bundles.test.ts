@@ -4,6 +4,7 @@
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import test from 'tape'
+import { slow } from '../support/slow.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -48,7 +49,7 @@ async function filesIn(contents: string): Promise<string[]> {
 }
 
 for (const [names, folder, expected] of pages) {
-  test(`bundles no other feature when a page imports ${names}`, async (t) => {
+  test(`bundles no other feature when a page imports ${names}`, slow, async (t) => {
     const files = await filesIn(`export { ${names} } from './lib/${folder}/index.js'`)
     const found = Object.entries(features).filter(([, pattern]) => files.some((file) => pattern.test(file)))
     t.deepEqual(found.map(([feature]) => feature), expected)

@@ -6,7 +6,7 @@
  */
 import pull from 'pull-stream'
 import test from 'tape'
-import ts from 'typescript-5'
+import type { SourceFile } from 'typescript-5'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type Abort, type Duplex, type Sink, type Source, type SourceCallback, type Through } from '../../../lib/base/pull.js'
@@ -53,10 +53,12 @@ export function piped(duplex: Duplex<Frame, string>, text: Through<Frame, string
 const root = fileURLToPath(new URL('../../..', import.meta.url))
 const path = join(root, 'test/host/stream/planted.ts')
 /** Parsed files, shared by all compilations: only the planted lines differ. */
-const parsed = new Map<string, ts.SourceFile | undefined>()
+const parsed = new Map<string, SourceFile | undefined>()
 
 /** Compiles lines after imports of both packages, and returns the compiler's errors. */
-function complaints(...lines: string[]): string[] {
+async function complaints(...lines: string[]): Promise<string[]> {
+  // The compiler takes a second to load, so a quick run must not import it.
+  const { default: ts } = await import('typescript-5')
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), (name) => ts.sys.readFile(name)) as { config: unknown }
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, root)
   const text = ["import type pull from 'pull-stream'", "import type * as ours from '../../../lib/base/pull.js'", ...lines].join(
@@ -74,26 +76,24 @@ function complaints(...lines: string[]): string[] {
   return ts.getPreEmitDiagnostics(program).map(({ messageText }) => ts.flattenDiagnosticMessageText(messageText, '\n'))
 }
 
-test('the compiler accepts the stream types of this package and of pull-stream for each other', slow, (t) => {
-  const found = complaints(
+test('the compiler accepts the stream types of this package and of pull-stream for each other', slow, async (t) => {
+  const found = await complaints(
     'export const a = (theirs: pull.Duplex<string, number>): ours.Duplex<string, number> => theirs',
     'export const b = (mine: ours.Duplex<string, number>): pull.Duplex<string, number> => mine'
   )
   t.deepEqual(found, [])
-  t.end()
 })
 
-test('the compiler refuses a stream when its item type differs', slow, (t) => {
-  const [first, ...more] = complaints(
+test('the compiler refuses a stream when its item type differs', slow, async (t) => {
+  const [first, ...more] = await complaints(
     'export const a = (theirs: pull.Source<string>): ours.Source<string> => theirs',
     'export const b = (theirs: pull.Source<string>): ours.Source<number> => theirs'
   )
   t.match(first ?? 'no complaint', /^Type 'Source<string>' is not assignable to type 'Source<number>'/)
   t.deepEqual(more, [], 'and accepts the right line beside it')
-  const proof = complaints(
+  const proof = await complaints(
     'type Expect<Holds extends true> = Holds',
     'export type Wrong = Expect<[ours.Sink<string>] extends [pull.Sink<number>] ? true : false>'
   )
   t.match(proof.join('\n'), /^Type 'false' does not satisfy the constraint 'true'/, 'a proof of this very form is refused too')
-  t.end()
 })

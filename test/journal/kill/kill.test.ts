@@ -21,13 +21,16 @@ import { seed } from '../../support/seed.js'
 const kills = Number(process.env['KILLS'] ?? 15)
 const root = scratchFolder()
 const program = join(root, 'child.mjs')
-buildSync({
-  entryPoints: [fileURLToPath(new URL('child.ts', import.meta.url))],
-  outfile: program,
-  bundle: true,
-  format: 'esm',
-  platform: 'node'
-})
+
+function buildProgram(): void {
+  buildSync({
+    entryPoints: [fileURLToPath(new URL('child.ts', import.meta.url))],
+    outfile: program,
+    bundle: true,
+    format: 'esm',
+    platform: 'node'
+  })
+}
 
 const faults: string[] = []
 const heard = new Map<string, string>()
@@ -145,6 +148,7 @@ async function ports(count: number): Promise<number[]> {
 }
 
 test(`loses no acknowledged write when three busy hosts are killed ${kills} times`, slow, async (t) => {
+  buildProgram()
   const chance = new Chance(seed)
   const [one, two, three] = await ports(3) as [number, number, number]
   const hosts = [
