@@ -133,7 +133,7 @@ const lines: readonly Line[] = [
   ofSocial('CPU of that start with 300,000 items', 'ms', 'a start', '300,000'),
   ofSocial('Heap with 300,000 items', 'MB', 'heap', '300,000'),
   {
-    what: 'Start of the program, until its first answer',
+    what: 'Start of the CLI, until its first answer',
     row: 'start',
     unit: 'ms',
     ours: 'ours: until its first answer',

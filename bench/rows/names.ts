@@ -1,5 +1,7 @@
 /**
- * The program with a million names in its journal: its start, its first list of them, and a page that is open while ten new names a second come.
+ * The CLI with a million names in its journal: its start, its first list of them, and a page that is open while ten new names a second come.
+ *
+ * The image is off, because the first one would be written while the page is measured. The row `restart` has the start from an image.
  */
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -22,7 +24,7 @@ export async function names(bench: Bench): Promise<Outcome> {
   await write(journal, count)
   const { figures, notes } = await bench.interleaved(['ours'], '', async () => {
     const http = await freePort()
-    const server = await Server.start('ours', ['--journal', journal, '--http', String(http), '--http-write'])
+    const server = await Server.start('ours', ['--journal', journal, '--no-image', '--http', String(http), '--http-write'])
     const ask = async (path: string, init: RequestInit = {}): Promise<unknown> =>
       (await fetch(`http://127.0.0.1:${http}${path}`, init)).json()
     try {
@@ -48,7 +50,7 @@ export async function names(bench: Bench): Promise<Outcome> {
   const must = (part: string, at: number) => plain(part, figures.get(`ours: ${part}`), atMost(at))
   return {
     row: 'names',
-    title: `the program with ${count.toLocaleString('en')} names`,
+    title: `the CLI with ${count.toLocaleString('en')} names, without an image`,
     figures: [...figures.values()],
     notes,
     verdicts: [must('start, CPU-s', 2.5), must('longest answer meanwhile, ms', 20), must('open page, % of a core', 5)].flat()
