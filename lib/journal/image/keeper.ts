@@ -132,9 +132,7 @@ export class ImageKeeper implements Images {
         file.close()
       }
     } catch (error) {
-      // The disk's errors speak of the journal, and have the system's error as their cause.
-      if (isGossipError(error) && error.cause instanceof Error) return `it cannot be read: ${error.cause.message}`
-      return error instanceof Error ? error.message : String(error)
+      return reasonOf(error)
     }
   }
 
@@ -280,6 +278,14 @@ export class ImageKeeper implements Images {
   #trace(step: string, detail: unknown): void {
     trace({ host: this.#logging.host, debug: this.#logging.debug ?? undefined }, step, detail)
   }
+}
+
+/** Says why an image is not used, after reading it has thrown. */
+function reasonOf(error: unknown): string {
+  // A failed read speaks of the journal, and has the system's error as its cause.
+  const failure = isGossipError(error) ? error.cause ?? error : error
+  if (!(failure instanceof Error)) return String(failure)
+  return 'syscall' in failure ? `it cannot be read: ${failure.message}` : failure.message
 }
 
 /** The options that decide how the bodies of an image are decoded and weighed, and which seals it holds. */

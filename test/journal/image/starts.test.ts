@@ -33,6 +33,14 @@ function flipBit(machine: Machine, name: string, share: number): void {
   machine.disk.plant(name, bytes)
 }
 
+function forbidReading({ disk }: Machine): void {
+  const reader = disk.reader.bind(disk)
+  disk.reader = (name) => {
+    if (name !== imageName) return reader(name)
+    throw Object.assign(new Error('EACCES: permission denied'), { code: 'EACCES', syscall: 'open' })
+  }
+}
+
 /** A killed host with an image of 50 registers, and one counter in the tail. */
 async function killedHost(options: Partial<StoreOptions> = {}, write: (store: Store) => void = () => {}) {
   const machine = new Machine()
@@ -82,6 +90,7 @@ type Misfit = { spoil?(machine: Machine): unknown; options?: Partial<StoreOption
 
 const misfits: [what: string, why: RegExp, Misfit][] = [
   ['is missing', /there is no image/, { spoil: ({ disk }) => disk.remove(imageName) }],
+  ['may not be read', /it cannot be read: EACCES/, { spoil: forbidReading }],
   ['is empty', /incomplete/, { spoil: ({ disk }) => disk.plant(imageName, new Uint8Array(0)) }],
   ['is all zeros', /damaged/, { spoil: ({ disk }) => disk.plant(imageName, new Uint8Array(4_096)) }],
   ['lacks its end', /incomplete/, { spoil: (it) => it.disk.plant(imageName, bytesOf(it, imageName).slice(0, -23)) }],
