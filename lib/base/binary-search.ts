@@ -3,7 +3,7 @@
  */
 
 /** Counts the leading items for which `isBefore` is true. It must be false for all later items. */
-export function countBefore<Item>(items: readonly Item[], isBefore: (item: Item) => boolean): number {
+export function countBefore<Item>(items: ArrayLike<Item>, isBefore: (item: Item) => boolean): number {
   let low = 0
   let high = items.length
   while (low < high) {

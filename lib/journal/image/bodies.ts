@@ -8,6 +8,7 @@
  *   of its neighbours. A start makes no object or string for it.
  * - The body of any other kind is decoded at the start, because the app's options may now refuse it.
  */
+import { countBefore } from '../../base/binary-search.js'
 import type { Kind } from '../../protocol/kinds/kind.js'
 import { registers, Written } from '../../protocol/kinds/register.js'
 import type { CellBlock, FrozenBodies } from '../../protocol/log/cells.js'
@@ -123,6 +124,18 @@ class Run {
     return decode(this.kinds.kind(commonKinds[firstKindMark - stamp] as string), parts?.[i] ?? '', text)
   }
 
+  /** The indexes of the bodies that contain some bytes. A match that only begins in a body counts too. */
+  search(needle: Buffer): number[] {
+    const { bytes, piece: { starts } } = this
+    const found: number[] = []
+    for (let at = bytes.indexOf(needle); at >= 0 && at < bytes.length;) {
+      const next = countBefore(starts, (start) => start <= at)
+      found.push(this.from + next - 1)
+      at = bytes.indexOf(needle, starts[next])
+    }
+    return found
+  }
+
   #startOf(i: number): number {
     return this.piece.starts[i - this.from] as number
   }
@@ -154,6 +167,11 @@ export class FrozenBlock implements FrozenBodies {
     this.#runs.set(run, readBytes)
     if (2 * readBytes >= run.bytes.length) this.#free(run)
     return bodies[i]
+  }
+
+  search(text: string): number[] {
+    const needle = Buffer.from(text)
+    return [...this.#runs.keys()].flatMap((run) => run.search(needle))
   }
 
   /** Returns the present runs for a copy of the block. Reading them changes nothing. */
