@@ -33,6 +33,8 @@ test('budgets, windows and distinct counts are read and written', async (t) => {
   t.deepEqual(await told(post(port, '/windows/calls', { add: 3 })), 3)
   t.deepEqual(await told(post(port, '/windows/calls?spanMs=3600000', { add: 5 })), 5)
   t.deepEqual([await told(ask(port, '/windows/calls')), await told(ask(port, '/windows/calls?spanMs=3600000'))], [3, 5])
+  t.deepEqual(await told(post(port, '/windows/calls?spanMs=100000', { add: 7 })), 7)
+  t.deepEqual(await told(post(port, '/windows/calls?spanMs=100200', { add: 8 })), 8)
   t.deepEqual(await told(ask(port, '/windows/calls?spanMs=7')), [400, 'ERR_OPTION'])
   t.deepEqual(await told(post(port, '/distinct/callers', { add: ['ann', 'bob', 'ann'] })), 2)
   t.deepEqual(await told(post(port, '/distinct/callers', { add: [1] })), [400, 'refused'])
@@ -40,7 +42,17 @@ test('budgets, windows and distinct counts are read and written', async (t) => {
   t.deepEqual(rows, [
     { kind: 'budget', name: 'ann', value: '6', granted: 10 },
     { kind: 'distinct', name: 'callers', value: '2' },
-    { kind: 'window', name: 'calls', value: '3', spans: [{ spanMs: 60_000, value: 3 }, { spanMs: 3_600_000, value: 5 }] }
+    {
+      kind: 'window',
+      name: 'calls',
+      value: '3',
+      spans: [
+        { spanMs: 60_000, value: 3 },
+        { spanMs: 100_000, value: 7 },
+        { spanMs: 100_200, value: 8 },
+        { spanMs: 3_600_000, value: 5 }
+      ]
+    }
   ])
   const { rows: found } = await read<{ rows: unknown[] }>(port, '/names?kind=window')
   t.equal(found.length, 1)

@@ -201,6 +201,41 @@ function playExpiring(project: Project, version: string): void {
   })
 }
 
+function playSeconds(project: Project, version: Version): void {
+  test(`today's hosts share windows of 1, 5 and 10 seconds when a host of ${version} is between them`, async (t) => {
+    const old = await project.load<Main>('.')
+    const oldWindow = version === '0.1.0' ? null : (await project.load<Kinds>('./kinds')).slidingWindow
+    const clock = new Clock()
+    const options = { time: clock, now: clock.date }
+    const [alpha, beta] = ['alpha', 'beta'].map((host) => createStore({ host, ...options, kinds: [slidingWindow] })) as [
+      Store,
+      Store
+    ]
+    const between = old.createStore({ host: 'between', ...options, ...(oldWindow === null ? {} : { kinds: [oldWindow] }) })
+    const errors: unknown[] = []
+    for (const store of [alpha, beta, between])
+      for (const event of ['error', 'refused'] as const)
+        store.on(event, (what: unknown) => errors.push([store.host, event, what]))
+    link(alpha, between)
+    link(between, beta)
+    // The cells of `added` have the same parts as those of the first three of `released`.
+    const [added, released] = [[1_000, 5_000, 10_000], [1_200, 5_400, 10_200, 3_000, 6_000]]
+    const read = (store: Store, kind: typeof slidingWindow, spans: number[]): number[] => (
+      spans.map((spanMs) => store.use(kind, 'calls', { spanMs }).value)
+    )
+    for (let round = 0; round < 3; round += 1) {
+      for (const spanMs of [...added, ...released]) alpha.use(slidingWindow, 'calls', { spanMs }).add(spanMs)
+      clock.run(500)
+      t.deepEqual(read(beta, slidingWindow, [...added, ...released]), [...added, ...released])
+      if (oldWindow !== null) t.deepEqual(read(between, oldWindow, released), released, 'the old host counts only its own spans')
+      clock.run(11_000)
+    }
+    clock.run(60 * 60_000)
+    t.deepEqual([errors, between.coherent, between.names()], [[], true, []])
+    t.end()
+  })
+}
+
 // Tape ends when it runs out of tests. So the first test waits until all others are defined.
 let onDefined = (): void => {}
 const defined = new Promise<void>((resolve) => {
@@ -214,6 +249,7 @@ for (const version of versions) {
   else {
     await (version === '0.1.0' ? playUnknown(project) : playKnown(project, version))
     playExpiring(project, version)
+    playSeconds(project, version)
   }
 }
 onDefined()

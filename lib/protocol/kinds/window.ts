@@ -11,6 +11,10 @@
  *
  * The part is the span in milliseconds. The body is `[step, count, step, count, …]`, with ascending
  * steps.
+ *
+ * Hosts of all releases accept only a part that is a multiple of 60, from 1,200 on. So a span of 1, 5
+ * or 10 seconds is "rounded": its part is the next multiple of 600. Its periods expire a millisecond
+ * later, which gives them names that the span equal to that part never uses.
  */
 import type { Json } from '../../base/json.js'
 import { isCount } from '../../base/limits.js'
@@ -21,9 +25,14 @@ import type { Kind } from './kind.js'
 /** The number of steps (buckets) in a span. */
 export const steps = 60
 
-/** The shortest and the longest span: about a second, and a year. */
-export const spanMsMin = 1_200
-export const spanMsMax = 366 * 86_400_000
+/** The least part: about a second. */
+const partMin = 1_200
+
+/** The longest span: a leap year. */
+const spanMsMax = 366 * 86_400_000
+
+/** The part of a rounded span is a multiple of this. It is below a second, so no two spans share a part. */
+const roundingMs = 600
 
 /** The count for each step number. */
 export type Counts = ReadonlyMap<number, number>
@@ -34,7 +43,7 @@ export class WindowKind implements Kind {
   readonly empty: Counts = new Map()
 
   decode(body: unknown, part: string): unknown {
-    if (!isSpan(Number(part)) || String(Number(part)) !== part) return undefined
+    if (!isPart(Number(part)) || String(Number(part)) !== part) return undefined
     if (!Array.isArray(body) || body.length % 2 !== 0 || body.length > 2 * steps) return undefined
     const counts = new Map<number, number>()
     let last = -1
@@ -83,9 +92,24 @@ function addUp(all: readonly Counts[]): Counts {
   return sums
 }
 
-/** Whether `ms` is a valid span: within the limits, and a multiple of `steps`. */
+/** Whether `ms` is a valid span: whole seconds, or any length that is a valid part. */
 export function isSpan(ms: unknown): ms is number {
-  return Number.isSafeInteger(ms) && (ms as number) >= spanMsMin && (ms as number) <= spanMsMax && (ms as number) % steps === 0
+  return typeof ms === 'number' && (isPart(ms) || (ms > 0 && ms <= spanMsMax && ms % 1_000 === 0))
+}
+
+function isPart(ms: number): boolean {
+  return ms >= partMin && ms <= spanMsMax && ms % steps === 0
+}
+
+/** The part of a span's cells. */
+export function partOf(spanMs: number): string {
+  return String(isPart(spanMs) ? spanMs : Math.ceil(spanMs / roundingMs) * roundingMs)
+}
+
+/** The span that a cell counts for. `text` is its name in the log. */
+export function spanOf(text: string, part: string): number {
+  const isRounded = parseInt(text.slice(text.lastIndexOf(':') + 1), 36) % 2 === 1
+  return isRounded ? Math.floor(Number(part) / 1_000) * 1_000 : Number(part)
 }
 
 /** The name in the log for the period that starts at `fromMs`. */
@@ -93,9 +117,9 @@ export function windowName(name: string, fromMs: number, spanMs: number): string
   return `${name}:${untilOf(fromMs, spanMs).toString(36)}`
 }
 
-/** The expiry of the period that starts at `fromMs`. */
+/** The expiry of the period that starts at `fromMs`. It is odd only for a rounded span. */
 export function untilOf(fromMs: number, spanMs: number): number {
-  return fromMs + 2 * spanMs
+  return fromMs + 2 * spanMs + (isPart(spanMs) ? 0 : 1)
 }
 
 /** The user's name of a window: the name in the log without `:UNTIL`. */

@@ -9,6 +9,7 @@ import { removeExpired } from '../../../lib/host/store/query/expired-names.js'
 import { boundsOf, type NameIndex, type Range } from '../../../lib/host/store/query/name-index.js'
 import type { SortedRows } from '../../../lib/host/store/query/sorted-rows.js'
 import type { Store } from '../../../lib/host/store/store.js'
+import { spanOf } from '../../../lib/protocol/kinds/window.js'
 import { isServerName, serverPrefix } from '../../../lib/protocol/log/server-names.js'
 import { searchesMax } from '../../common/limits.js'
 import { Subset } from './subset.js'
@@ -98,8 +99,8 @@ export class Directory {
   }
 
   #spansOf(row: number): number[] {
-    const cells = this.#index.periodsOf(row).flatMap((name) => name.cells())
-    return [...new Set(cells.map(({ part }) => Number(part)))].sort((a, b) => a - b)
+    const spans = this.#index.periodsOf(row).flatMap((name) => name.cells().map(({ part }) => spanOf(name.text, part)))
+    return [...new Set(spans)].sort((a, b) => a - b)
   }
 
   #hasServerName(): boolean {
