@@ -5,6 +5,7 @@
  * rethrown in a microtask. So it is never lost, and never interrupts the emitting code.
  */
 import { wrongOption } from './errors.js'
+import type { EventNames } from './event-names.js'
 import { Shown } from './inspectable.js'
 
 /** Maps event names to the arguments of their listeners. */
@@ -63,21 +64,25 @@ export class Listeners {
 
 export class Emitter<E extends { error: [error: unknown, ...more: unknown[]] } & { [K in keyof E]: unknown[] }> extends Shown {
   private readonly listeners = new Listeners()
+  /** @internal If a subclass lists its events here, a listener of any other event causes a warning. */
+  protected readonly eventNames: Pick<EventNames<E>, 'check'> | null = null
 
   /** The value that `JSON.stringify` and `console.log` show, instead of the internal state. */
   toJSON(): unknown {
     return { host: (this as { host?: string }).host }
   }
 
-  /** Calls `listener` for every `event`, with this object as `this`. */
+  /** Calls `listener` for every `event`, with this object as `this`. An unknown event causes a warning. */
   on<K extends keyof E>(event: K, listener: Listener<this, E[K]>): this {
     this.listeners.add(event, listener)
+    this.eventNames?.check(event)
     return this
   }
 
   /** Calls `listener` for the next `event` only. */
   once<K extends keyof E>(event: K, listener: Listener<this, E[K]>): this {
     this.listeners.add(event, listener, { isOnce: true })
+    this.eventNames?.check(event)
     return this
   }
 

@@ -4,6 +4,7 @@
 import { misuse, shown, wrongOption } from './errors.js'
 import { isObject } from './json.js'
 import { isWhole } from './limits.js'
+import { didYouMean } from './typos.js'
 
 /** A validation rule: its description for error messages, and its test. */
 export type Rule = readonly [must: string, fits: (value: unknown) => boolean]
@@ -41,7 +42,8 @@ export function check(name: string, [must, fits]: Rule, value: unknown): void {
 export function checkKeys(given: unknown, known: readonly string[], callee: string): void {
   if (!isObject(given)) throw misuse(`${callee} takes an object of options, not ${shown(given)}`)
   for (const key of Object.keys(given)) {
-    if (!known.includes(key)) throw misuse(`${callee} has no option ${shown(key)}; it has ${known.join(', ')}`)
+    if (!known.includes(key))
+      throw misuse(`${callee} has no option ${shown(key)}${didYouMean(key, known)}; it has ${known.join(', ')}`)
   }
 }
 

@@ -1,8 +1,9 @@
 /**
  * Defines queries, their pages and their cursors. Stores, clients and the program share them.
  */
-import { misuse, shown, wrongOption } from './errors.js'
+import { wrongOption } from './errors.js'
 import { isObject } from './json.js'
+import { checkKeys } from './option-rules.js'
 
 /** Which names a query lists, and in which order. */
 export type Query = {
@@ -55,11 +56,8 @@ export const limitMax = 1_000
  */
 export function selectionOf(query: Query): Selection {
   if (!isObject(query) || Array.isArray(query)) throw wrongOption('a query', 'an object', query)
-  const { prefix = '', kind, order = 'name', descending = false, limit = 100, after = null, ...rest } = query
-  const [unknown] = Object.keys(rest)
-  if (unknown !== undefined) {
-    throw misuse(`a query has no option ${shown(unknown)}; it has prefix, kind, order, descending, limit, after`)
-  }
+  const { prefix = '', kind, order = 'name', descending = false, limit = 100, after = null } = query
+  checkKeys(query, ['prefix', 'kind', 'order', 'descending', 'limit', 'after'], 'a query')
   if (typeof prefix !== 'string') throw wrongOption('prefix', 'a string', prefix)
   if (kind !== undefined && typeof kind !== 'string') throw wrongOption('kind', 'a string', kind)
   if (order !== 'name' && order !== 'value') throw wrongOption('order', '"name" or "value"', order)

@@ -2,6 +2,7 @@
  * Defines what rooms tell their user: events, and the rooms that are not in sync yet.
  */
 import type { GossipError, SessionError } from '../base/errors.js'
+import { EventNames } from '../base/event-names.js'
 import type { ClockAlarm } from '../host/core/events.js'
 import type { Filling } from '../host/core/history-watch.js'
 
@@ -58,3 +59,20 @@ export type RoomsEvents = {
 
 /** Emits an event of the rooms. */
 export type Report = <K extends keyof RoomsEvents>(event: K, ...args: RoomsEvents[K]) => void
+
+/** @internal */
+export const roomsEvents = /* @__PURE__ */ new EventNames<RoomsEvents>(
+  'rooms',
+  {
+    change: true,
+    forbidden: true,
+    stalled: true,
+    refused: true,
+    filling: true,
+    clock: true,
+    reopen: true,
+    close: true,
+    error: true
+  },
+  'The events about peers are on the store of each room.'
+)

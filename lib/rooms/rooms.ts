@@ -11,7 +11,7 @@ import type { Core } from '../host/core/core.js'
 import { leaves, type CloseOptions } from '../host/core/options.js'
 import type { AcceptedSocket, AcceptOptions, Clients } from './clients/options.js'
 import { RoomsConnection, type ConnectOptions, type RoomsAddress } from './connect.js'
-import type { PendingRoom, Report, RoomsEvents } from './events.js'
+import { roomsEvents, type PendingRoom, type Report, type RoomsEvents } from './events.js'
 import type { RoomLimits } from './limits.js'
 import { Loader, type RoomLoader } from './loader.js'
 import { checkRenaming, checkRoomName, checkStreamOptions, pageOf } from './options.js'
@@ -57,6 +57,8 @@ export type RoomsStatistics = {
 
 /** The rooms of a host. Create them with `createRooms`. */
 export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvents> {
+  /** @internal */
+  protected override readonly eventNames = roomsEvents
   /** This host's name. */
   readonly host: string
   /** @internal */

@@ -58,7 +58,7 @@ test('ignores an override that is undefined', (t) => {
 })
 
 test('refuses an unknown limit, and names it', (t) => {
-  refuses(t, { pingMS: 1 }, /there is no limit "pingMS": see docs\/reference\/limits\.md/, 'another spelling')
+  refuses(t, { pingMS: 1 }, /there is no limit "pingMS".*"pingMs".*docs\/reference\/limits\.md/, 'another spelling')
   refuses(t, { pingMS: undefined }, /there is no limit "pingMS"/, 'another spelling, undefined')
   refuses(t, { toString: 1 }, /there is no limit "toString"/, 'what every object has')
   refuses(t, JSON.parse('{"__proto__": 1}'), /there is no limit "__proto__"/, 'a prototype')

@@ -94,6 +94,15 @@ test("lets names expire by the server's clock when the page's clock is wrong", a
   t.deepEqual([handles.map(({ value }) => value), server.node.store.names()], [[0, undefined, []], []])
 })
 
+test('suggests Date.now() once when the server refuses an expiry that looks like a duration', async (t) => {
+  const { world, page, page: { client } } = await sceneOf(mayEdit)
+  const warnings = t.capture(process as never, 'emitWarning')
+  for (const name of ['a', 'b']) client.counter(name).increment(1, { expire: 60_000 })
+  await world.run(4_000)
+  t.deepEqual(page.events, ['refused a ERR_EXPIRED', 'refused b ERR_EXPIRED'])
+  t.deepEqual(warnings().map(({ args }) => String(args[0]).includes('Date.now() + 60000')), [true])
+})
+
 test('lets a lasting name expire only if the client may delete it', async (t) => {
   const { world, server: { node: { store } }, page } = await sceneOf({
     authorize: () => ({ expire: true, delete: ({ name }) => name === 'own' })

@@ -2,16 +2,20 @@
  * Implements the public API of a client: its options, handles, events and waits.
  */
 import { Emitter, type Events } from '../../base/emitter.js'
+import { EventNames } from '../../base/event-names.js'
 import { GossipError, misuse, wrongOption } from '../../base/errors.js'
 import { isObject, type Json } from '../../base/json.js'
+import { checkKeys } from '../../base/option-rules.js'
 import { withoutUndefined } from '../../base/plain.js'
 import { selectionOf, type Query, type QueryByName } from '../../base/query.js'
 import type { IfTyped, IfUntyped, NameIn, NameUnder, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
 import type { Time } from '../../base/time.js'
+import { durationAdvice } from '../../base/typos.js'
+import { warn } from '../../base/warn.js'
 import type { Backoff, ServerLink } from './server-link.js'
 import type { Write } from './pending.js'
 import { isPath, urlOf, type Connect } from './address.js'
-import { checkKeys, checkName } from './checks.js'
+import { checkName } from './checks.js'
 import { cursorBytesMax, lastMax, topicBytesMax, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
 import { List, LiveQuery } from './lists.js'
 import { Replicator } from './replicator.js'
@@ -80,6 +84,12 @@ export type ClientEvents = Events & {
   backoff: [address: string, wait: Backoff]
 }
 
+const clientEvents = /* @__PURE__ */ new EventNames<ClientEvents>(
+  'a client',
+  { coherent: true, incoherent: true, refused: true, unsure: true, backoff: true, error: true },
+  'To follow a value, use subscribe() of its handle.'
+)
+
 type HandleClass = new(
   name: string,
   topic: Topic,
@@ -96,6 +106,8 @@ const suffixBytes = 32
 
 /** A client of a server. Create it with `createClient`. */
 export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
+  /** @internal */
+  protected override readonly eventNames = clientEvents
   /** The connection's state and the number of unanswered writes, for "offline" and "saving…". */
   readonly status: Value<Status>
   private readonly replicator: Replicator
@@ -109,6 +121,7 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
   private readonly waits = new Set<() => void>()
   private readonly time: Time
   private closing: Promise<void> | undefined
+  private hasWarnedOfExpire = false
 
   /** @internal */
   constructor(options: ClientOptions, scope: Scope, time: Time) {
@@ -123,7 +136,7 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
     const replicator = this.replicator = new Replicator(
       { connect: canDial ? connect : undefined, Socket, keep: canKeep(scope) ? keep : undefined, scope, time },
       {
-        refused: (write, code) => this.emit('refused', write, code),
+        refused: (write, code) => this.reportRefusal(write, code),
         unsure: (writes) => this.emit('unsure', writes),
         backoff: (address, backoff) => this.emit('backoff', address, backoff),
         error: (error) => this.reportError(error),
@@ -352,6 +365,16 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
     const { link } = this.replicator
     if (link !== null) return link
     throw misuse('outside of a page, a client needs connect: "wss://…", and in Node 20 the option WebSocket')
+  }
+
+  /** Emits `refused`. Its code alone would not tell the user that `expire` was mistaken for a duration. */
+  private reportRefusal(write: Write, code: string): void {
+    const advice = code === 'ERR_EXPIRED' ? durationAdvice(write.expire) : null
+    if (advice !== null && !this.hasWarnedOfExpire) {
+      this.hasWarnedOfExpire = true
+      warn(`a write to "${write.name}" was refused, because its expiry is in the past. ${advice}.`)
+    }
+    this.emit('refused', write, code)
   }
 
   private review(): void {

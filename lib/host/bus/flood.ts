@@ -12,6 +12,7 @@ import { hostOf } from '../core/options.js'
 import type { PeerListeners } from '../core/subscriber.js'
 import { TopicChannel } from './topic-channel.js'
 import type { Events } from '../../base/emitter.js'
+import { EventNames } from '../../base/event-names.js'
 import type { Json } from '../../base/json.js'
 import { argsOf } from '../../protocol/kinds/event.js'
 import type { Change } from '../../protocol/log/change.js'
@@ -53,11 +54,19 @@ export type FloodEvents = Events & {
   undelivered: [hosts: string[]]
 }
 
+const floodEvents = /* @__PURE__ */ new EventNames<FloodEvents>(
+  'a flood',
+  { undelivered: true, error: true },
+  'To receive messages, pass the option onMessage to createFlood; for peers, onConnect and onDisconnect.'
+)
+
 /**
  * Sends messages to all hosts. Create it with `createFlood`, whose type argument is the message
  * type. Messages from other hosts are not checked against that type.
  */
 export class Flood<Message = Json> extends Attached<FloodEvents> {
+  /** @internal */
+  protected override readonly eventNames = floodEvents
   private readonly channel: TopicChannel
   private readonly kept: KeptMessages
   private readonly messageOptions: Pick<MessageOptions, 'onMessage' | 'onDrop' | 'id' | 'echo'>

@@ -2,6 +2,7 @@
  * Implements channels, which keep the packets of one part of a program apart from all others.
  */
 import { Emitter, type Events } from '../../base/emitter.js'
+import { EventNames } from '../../base/event-names.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Json } from '../../base/json.js'
 import { isServerName } from '../../protocol/log/server-names.js'
@@ -31,6 +32,11 @@ export type ChannelEvents = Events & {
   lost: [host: string, packet: Json, sent: boolean]
 }
 
+const channelEvents = /* @__PURE__ */ new EventNames<ChannelEvents>(
+  'a channel',
+  { message: true, drain: true, lost: true, error: true }
+)
+
 /** What a channel needs of its node. */
 type Sender = {
   sendOn(channel: string, to: string | readonly string[], packet: Json): SendResult[]
@@ -39,6 +45,8 @@ type Sender = {
 
 /** A channel for packets, returned by `node.channel(name)`. */
 export class Channel extends Emitter<ChannelEvents> {
+  /** @internal */
+  protected override readonly eventNames = channelEvents
   /** @internal */
   constructor(readonly name: string, private readonly node: Sender) {
     super()

@@ -9,13 +9,15 @@ import { wrongOption } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
 import type { Reply } from '../../protocol/wire/message.js'
 import { canCarry, Channel, type SendResult } from './channel.js'
-import type { NodeEvents } from '../events.js'
+import { nodeEvents, type NodeEvents } from '../events.js'
 import type { Links } from '../links/links.js'
 import type { Platform } from '../platform.js'
 import type { PacketQueues } from './packet-queues.js'
 import type { Answerer, AskOptions, Questions } from './questions.js'
 
 export abstract class Messenger extends Emitter<NodeEvents> {
+  /** @internal */
+  protected override readonly eventNames = nodeEvents
   /** @internal */
   abstract readonly links: Links
   /** @internal */

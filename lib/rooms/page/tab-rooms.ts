@@ -11,7 +11,7 @@ import { realTime } from '../../base/time.js'
 import { turnOf } from '../../base/turns.js'
 import { Waiters } from '../../base/wait.js'
 import type { ConnectOptions, RoomsAddress } from '../connect.js'
-import type { PendingRoom, Report, RoomsEvents } from '../events.js'
+import { roomsEvents, type PendingRoom, type Report, type RoomsEvents } from '../events.js'
 import { hasUnstoredWrites } from '../loaded-store.js'
 import {
   checkRenaming,
@@ -79,6 +79,8 @@ type Inner = 'time' | 'random' | 'limits' | 'cache' | 'streams' | 'loader' | 're
 
 /** The compiler notices a call of `Rooms` that is missing or different here. `connect` returns its own class. */
 class TabRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 'connect' | keyof Emitter<RoomsEvents>> {
+  /** @internal */
+  protected override readonly eventNames = roomsEvents
   /** The latest rooms. They are closed while another tab has the journal. */
   #rooms: Rooms
   /** The open stores, with their rooms' names. */
