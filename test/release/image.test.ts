@@ -11,14 +11,17 @@ import { createStore, link } from '../../index.js'
 import type * as Journals from '../../lib/journal/index.js'
 import { openJournal } from '../../lib/journal/index.js'
 import { lack } from '../support/lack.js'
-import { forEachRelease, openToday } from '../support/released.js'
+import { forEachRelease, isAtLeast, openToday } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'
 
-// The sources get images only with the hash that the build gives them.
-Object.assign(globalThis, { PULL_GOSSIP_SOURCES: 'these sources' })
+/** Unbundled code gets images only with a hash of its sources, which it reads from this global. */
+function useSources(hash: string): void {
+  Object.assign(globalThis, { PULL_GOSSIP_SOURCES: hash })
+}
 
 /** Starts today's store on a folder. `start` is what `debug` has said about the image. */
 async function startIn(folder: string) {
+  useSources('these sources')
   const lines: string[] = []
   const store = createStore({
     host: 'alpha',
@@ -37,24 +40,28 @@ forEachRelease('opens a folder with an image', (project, version) => {
     await first.settled({ disk: true })
     await first.close()
 
+    useSources(version)
     const downgraded = old.createStore({ host: 'alpha', journal: await journals.openJournal(folder) })
     downgraded.counter('n0').increment(2)
     t.equal(downgraded.counter('n599').value, 1)
     await downgraded.close()
     const upgraded = await startIn(folder)
-    t.match(upgraded.start, /starts from an image/)
+    // A release with images has replaced today's by its own, which other code must not use.
+    const hasImages = isAtLeast(version, '0.9.0')
+    t.match(upgraded.start, hasImages ? /without an image.*version/ : /starts from an image/)
     t.equal(upgraded.store.counter('n0').value, 3)
     await upgraded.store.close()
 
     // Every release rewrites a copied journal at its first write.
     const copy = scratchFolder()
     for (const name of ['journal', 'journal.image']) copyFileSync(join(folder, name), join(copy, name))
+    useSources(version)
     const compacting = old.createStore({ host: 'alpha', journal: await journals.openJournal(copy) })
     compacting.counter('n0').increment()
     await compacting.close()
     t.ok(readdirSync(copy).includes('journal.image'), 'the image stays behind')
     const last = await startIn(copy)
-    t.match(last.start, /without an image.*compacted or replaced/)
+    t.match(last.start, hasImages ? /without an image.*version/ : /without an image.*compacted or replaced/)
     t.equal(last.store.counter('n0').value, 4)
     await last.store.close()
   })

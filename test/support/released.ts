@@ -27,7 +27,8 @@ const commits = {
   '0.5.0': '76a6811f',
   '0.6.0': '174065a2',
   '0.7.0': '7fb06f42',
-  '0.8.0': 'a608ae61'
+  '0.8.0': 'a608ae61',
+  '0.9.0': '88b4aba4'
 }
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')

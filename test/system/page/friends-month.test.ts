@@ -1,5 +1,5 @@
 /**
- * Plays a month of a club with example/friends, and the upgrade of a club of 0.8.0, in a headless Chromium.
+ * Plays a month of a club with example/friends, and the upgrades of clubs of 0.8.0 and 0.9.0, in a headless Chromium.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
@@ -29,6 +29,12 @@ const keepsPhotos = (page: Page, count: number): Promise<void> =>
     `caches.keys().then((names) => caches.open(names.find((name) => name.startsWith('photos'))))
     .then((cache) => cache.keys()).then(({ length }) => length === ${count})`
   )
+
+async function saveAccount(page: Page): Promise<Buffer> {
+  await unfold(page)
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Save to a file')])
+  return readFileSync(await download.path())
+}
 
 async function openFile(page: Page, buffer: Buffer): Promise<void> {
   const file = { name: 'account.txt', mimeType: 'text/plain', buffer }
@@ -159,9 +165,7 @@ test('keeps a club whole through a month of joins, photos, restores and a remova
   await says(cara, 'Up to date')
 
   t.comment('Cara loses her browser data, and opens her account file')
-  await unfold(cara)
-  const [download] = await Promise.all([cara.waitForEvent('download'), press(cara, 'Save to a file')])
-  const saved = readFileSync(await download.path(), 'utf8')
+  const saved = String(await saveAccount(cara))
   const identity = await identityOf(cara)
   await (await cara.context().newCDPSession(cara)).send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' })
   await cara.reload()
@@ -259,4 +263,32 @@ test('keeps the members and posts of a club of 0.8.0', { skip: why === null ? sk
   await Promise.all([ann.waitForEvent('load'), press(ann, `Switch to ${identity.slice(0, 9)}`)])
   await says(ann, 'Up to date')
   t.equal(await identityOf(ann), identity, 'a key without a backup survives the link of another account')
+})
+
+const ninth = openRelease('0.9.0')
+
+test('keeps the members, photos and account files of a club of 0.9.0', { skip: skip || lack(ninth.why) }, async (t) => {
+  if (ninth.project === null) return
+  const data = `${scratch}/ninth`
+  const old = await startExample(t, 'friends', ['--club', '0', '--data', data], { project: ninth.project, commit: '88b4aba4' })
+  const ann = await join(t, old.url, 'Ann')
+  const identity = await identityOf(ann)
+  await post(ann, 'With a photo', await landscape(ann, 200))
+  await says(ann, 'Up to date')
+  const account = await saveAccount(ann)
+  await old.stop()
+  await post(ann, 'Unsent')
+  const comeBack = await leave(ann)
+
+  const pub = await startExample(t, 'friends', ['--club', new URL(old.url).port, '--data', data])
+  t.equal(pub.url, old.url, 'the invitation lasts')
+  await comeBack()
+  const laptop = await visit(t, pub.url)
+  await unfold(laptop)
+  await openFile(laptop, account)
+  for (const page of [ann, laptop]) {
+    await shows(page, 'Ann Unsent ♥ 0', 'Ann With a photo ♥ 0')
+    await showsPhotos(page, 1)
+    t.equal(await identityOf(page), identity)
+  }
 })
