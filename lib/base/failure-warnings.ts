@@ -1,0 +1,96 @@
+/**
+ * Decides which failed connections become warnings. Streams, `replicate`, rooms, nodes and the TCP
+ * server all follow this one rule:
+ *
+ * 1. A failure that reaches none of the user's callbacks or listeners becomes a warning.
+ * 2. A host warns once of each cause. Two failures have one cause if they have the same remedy.
+ * 3. A connection that merely broke or fell silent is no mistake, and brings no warning.
+ * 4. A host that dials again automatically first retries what may pass, such as a missing server.
+ *    When `quietDialsMax` dials in a row have failed, it warns whatever the reason.
+ *
+ * A cause is a text of this package, never one of a peer. So strangers can neither fill the log,
+ * nor grow the set of causes.
+ */
+import { isGossipError, type GossipError, type SessionError } from './errors.js'
+import { closedAtOnce, failedStage, noConnection, rowOf } from './failures.js'
+import { warn } from './warn.js'
+
+/** These dials take about 30 s, which gives a server time to start. */
+export const quietDialsMax = 8
+
+/** The last two are Node's. Another package's socket passes them on without wrapping them. */
+const lostCodes: unknown[] = ['ERR_RESET', 'ERR_CUT', 'ERR_TIMEOUT', 'ECONNRESET', 'EPIPE']
+
+/** Node's codes for a dial that finds no server: nothing listens, or the name does not resolve. */
+const noServerCodes: unknown[] = ['ECONNREFUSED', 'ENOENT', 'ENOTFOUND', 'EAI_AGAIN']
+
+/** The codes of errors, and the words of byes, that a later dial may not meet. */
+const passingReasons: unknown[] = ['ERR_RESET', 'ERR_TIMEOUT', 'ERR_PEERS', 'timeout', 'disk', 'full', 'close']
+
+const warnedCauses = /* @__PURE__ */ new WeakMap<object, Set<string>>()
+const heardErrors = /* @__PURE__ */ new WeakSet<object>()
+
+/** `host` is the object whose warnings are counted together. `hint` says how to get every failure. */
+export type Warning = { host: object; subject: string; hint: string }
+
+/** Records that an `error` listener has received this error, so that it brings no warning. */
+export function markHeard(error: unknown): void {
+  if (error instanceof Object) heardErrors.add(error)
+}
+
+/** Warns of an error that ended a connection, if that is due by rules 1 to 3. */
+export function warnOfFailure(error: SessionError, warning: Warning): void {
+  if (!heardErrors.has(error) && isMistake(error)) warnOnce(explained(error), warning)
+}
+
+/**
+ * Like `warnOfFailure`, with rule 4. `failures` counts the failed dials in a row, and `error` is
+ * null if the other end just closed the connection.
+ */
+export function warnOfDial(error: SessionError | null, failures: number, warning: Warning): void {
+  if (error !== null && !mayPass(error)) warnOfFailure(error, warning)
+  else if (failures === quietDialsMax) warnOnce(error === null ? closedAtOnce() : explained(error), warning)
+}
+
+/** Whether an error has the code of a connection that broke, fell silent or was never made. */
+export function isLost({ code }: SessionError): boolean {
+  return lostCodes.includes(code)
+}
+
+/** Whether an error of Node says that a dial found no server. */
+export function isServerMissing(error: unknown): boolean {
+  return noServerCodes.includes((error as SessionError | null | undefined)?.code)
+}
+
+function isMistake(given: SessionError): boolean {
+  const error = innerOf(given)
+  const row = rowOf(error)
+  return isServerMissing(error.cause) || (row === undefined ? !isLost(error) && error.code !== 'ERR_CLOSED' : !row.isLoss)
+}
+
+function mayPass(given: SessionError): boolean {
+  const error = innerOf(given)
+  return !isGossipError(error) || !isMistake(error) ||
+    passingReasons.includes(error.code === 'ERR_BYE' ? error.cause : error.code)
+}
+
+/** A connection that this package has dropped ends with `ERR_RESET`, and the reason is its `cause`. */
+function innerOf(error: SessionError): SessionError {
+  return error.code === 'ERR_RESET' && isGossipError(error.cause) ? error.cause : error
+}
+
+/** Gives the error of another package a remedy. Such a stream may end with any value. */
+function explained(error: SessionError): GossipError {
+  const inner = innerOf(error)
+  if (isGossipError(inner)) return inner
+  const why = [error.message, error.code, error].find((one) => typeof one === 'string' && one !== '') as string | undefined
+  return (isServerMissing(error) ? noConnection : failedStage)({ why: why?.replace(/\.$/, '') ?? 'it gave no reason' })
+}
+
+function warnOnce(error: GossipError, { host, subject, hint }: Warning): void {
+  const cause = rowOf(error)?.remedy ?? error.code
+  const causes = warnedCauses.get(host) ?? new Set()
+  if (causes.has(cause)) return
+  warnedCauses.set(host, causes.add(cause))
+  warn(`${subject}: ${error.message} (This is shown once. To get every failure, ${hint}.)`)
+}

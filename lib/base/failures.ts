@@ -1,0 +1,367 @@
+/**
+ * Lists every way in which a connection fails: the error's code, the problem, and the remedy.
+ *
+ * A message is the problem followed by the remedy. The end that notices a failure uses one of the
+ * first rows, and sends a bye with one word. The other end looks that word up in `byes`.
+ * scripts/errors-doc.mjs makes a table of docs/reference/errors.md from all of them.
+ *
+ * Each row is an export of its own, so that a page loads only the rows that it can meet.
+ */
+import { GossipError, type GossipErrorCode } from './errors.js'
+import { printable } from './warn.js'
+
+/** The names in the braces of a text. */
+type NamesIn<Text> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | NamesIn<Rest> : never
+
+/** What fills the braces of a row, and the error's `cause`. `peer` is a name, or null if unknown. */
+type Facts<Text> = { [Name in NamesIn<Text>]: Name extends 'peer' ? string | null : string | number } & { cause?: unknown }
+
+/** `isLoss`: the connection broke or fell silent, which happens without anybody's mistake. */
+export type Row = { readonly code: GossipErrorCode; readonly problem: string; readonly remedy: string; readonly isLoss: boolean }
+
+/** A row of the table. Call it to create its error. */
+export type Failure<Text> =
+  & Row
+  & ([NamesIn<Text>] extends [never] ? (facts?: Facts<Text>) => GossipError
+    : (facts: Facts<Text>) => GossipError)
+
+const rows = /* @__PURE__ */ new WeakMap<object, Row>()
+
+function failure<Problem extends string>(code: GossipErrorCode, problem: Problem, remedy: string, isLoss = false) {
+  const create = (facts: Record<string, unknown> = {}): GossipError => {
+    const fill = (_: string, name: string): string => {
+      const fact = printable(String(facts[name]))
+      return name !== 'peer' ? fact : facts[name] === null ? 'the peer' : `peer "${fact}"`
+    }
+    const error = new GossipError(code, `${problem.replace(/\{(\w+)\}/g, fill)} ${remedy}`, facts)
+    rows.set(error, create as Failure<Problem>)
+    return error
+  }
+  return Object.assign(create, { code, problem, remedy, isLoss }) as Failure<Problem>
+}
+
+function loss<Problem extends string>(code: GossipErrorCode, problem: Problem, remedy: string): Failure<Problem> {
+  return failure(code, problem, remedy, true)
+}
+
+/** Returns the row that created an error; undefined for any other error. */
+export function rowOf(error: unknown): Row | undefined {
+  return rows.get(error as object)
+}
+
+// Remedies that several rows share. Rows with one remedy count as one cause (failure-warnings.ts).
+
+const pipeBoth = 'At both ends, pipe both directions through the same codec: pull(stream, encode, socket, decode, stream).'
+const sameCodec = 'Use the same codec at both ends, and check that the address leads to a host of pull-gossip.'
+const codecOrder = 'Pipe in this order: pull(stream, doubleline.stringify(), socket, doubleline.parse(), stream).'
+const sameNet = 'Set the same options net, generation and signed on both hosts, or connect to another host.'
+const sameKey = 'Set the same option key on both hosts.'
+const uniqueName = 'Give every host a unique name in the option host.'
+const sameLimits = 'Set the same option limits on both hosts.'
+const update = 'Update pull-gossip at the older end.'
+const roomsAtBoth = 'Use createRooms at both ends, or at neither.'
+const grant = 'If that is not intended, change the function authorize of the host that refuses.'
+const issue = 'Give every host a valid certificate from the authority in ca, with its host name as the common name.'
+const orderly = 'Use a connection and stages that pass on every frame once and in order.'
+const serverRuns = 'Check the address, and that the server is running.'
+const reconnect = 'Connect again; the next session sends whatever is missing.'
+const checkPeer = 'Check the network and the peer, and connect again.'
+const redials = 'It is dialled again automatically.'
+const seePeer = 'See the log of the other end for the full error.'
+
+// Mistakes in piping.
+
+export const notPullStream = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  'expected the source of a pull-stream, but got {given}.',
+  "Wrap a socket or any other stream first: connectionOf(socket), from 'pull-gossip/stream'."
+)
+export const uncalledCodec = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  'doubleline.{stage} was piped without being called.',
+  codecOrder
+)
+export const reversedCodec = /* @__PURE__ */ failure(
+  'ERR_FRAME',
+  'doubleline.parse() got {given} instead of bytes, so the encoder and the decoder may be swapped.',
+  codecOrder
+)
+export const noEncoder = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  'the socket got {given} instead of bytes, so an encoder is missing before it.',
+  codecOrder
+)
+export const noDecoder = /* @__PURE__ */ failure(
+  'ERR_FRAME',
+  'the stream got bytes or text instead of decoded frames, so a decoder is missing before it.',
+  codecOrder
+)
+export const notBytes = /* @__PURE__ */ failure(
+  'ERR_FRAME',
+  'the connection delivered {given} instead of bytes.',
+  'Pass a stream of bytes or text, without an object mode or a codec of its own.'
+)
+export const unencodable = /* @__PURE__ */ failure(
+  'ERR_FRAME',
+  'doubleline.stringify() got {given}, which cannot be written as JSON.',
+  codecOrder
+)
+export const reusedStream = /* @__PURE__ */ failure(
+  'ERR_BUSY',
+  'this stream was piped before, and a stream serves only one connection.',
+  'Call createStream again for each connection, also when you reconnect.'
+)
+export const failedStage = /* @__PURE__ */ failure(
+  'ERR_RESET',
+  'the connection, or a stage that is piped to it, failed: {why}.',
+  'If this repeats, check that both ends use the same codec, with the encoder before the socket and the decoder after it.'
+)
+export const noHello = /* @__PURE__ */ failure('ERR_HELLO', 'no hello arrived from {peer} within {ms} ms (helloMs).', pipeBoth)
+export const notHelloFirst = /* @__PURE__ */ failure(
+  'ERR_HELLO',
+  'the first message of the peer was not its hello.',
+  'Pipe the connection as soon as it opens, let nothing else read from it, and use a new stream at both ends.'
+)
+export const lostFrames = /* @__PURE__ */ failure(
+  'ERR_LOST',
+  '{peer} has sent {sent} changes, but {arrived} have arrived, so frames were lost or duplicated on the way.',
+  orderly
+)
+export const noMux = /* @__PURE__ */ failure(
+  'ERR_HELLO',
+  'only the peer uses a Protomux on this socket.',
+  'Pass Protomux.from(socket) to replicate.'
+)
+export const noChannel = /* @__PURE__ */ failure(
+  'ERR_HELLO',
+  'the peer has not opened the channel "{channel}" of {protocol}.',
+  'Call replicate at both ends, with the same option channel. A session begins when the peer does so.'
+)
+
+// The other end is not a host, or uses another codec.
+
+export const httpServer = /* @__PURE__ */ failure(
+  'ERR_CUT',
+  'an HTTP server answered, not a host of pull-gossip.',
+  'Dial the port on which the host listens for TCP, or use a WebSocket (ws://) for this port.'
+)
+export const httpClient = /* @__PURE__ */ failure(
+  'ERR_FRAME',
+  'the peer speaks HTTP, but this port is for plain TCP.',
+  'Dial it with tcp://, or listen at a ws:// address for web pages.'
+)
+export const tlsClient = /* @__PURE__ */ failure(
+  'ERR_FRAME',
+  'the peer speaks TLS, but this port is for plain TCP.',
+  'Dial it with tcp://, or listen at a tls:// address.'
+)
+export const otherCodec = /* @__PURE__ */ failure(
+  'ERR_CUT',
+  'the peer sent {bytes} bytes that are not JSON, and then closed.',
+  sameCodec
+)
+export const notJson = /* @__PURE__ */ failure('ERR_FRAME', 'the peer sent a frame of {bytes} bytes that is not JSON.', sameCodec)
+export const invalidFrame = /* @__PURE__ */ failure('ERR_FRAME', 'the peer broke the protocol: it sent {what}.', sameCodec)
+export const repeatedChanges = /* @__PURE__ */ failure(
+  'ERR_REPEAT',
+  '{peer} keeps repeating itself: {repeats} of its {changes} changes had arrived before.',
+  'Check the program at the other end, because pull-gossip does not do this.'
+)
+export const overLimit = /* @__PURE__ */ failure('ERR_SIZE', 'the peer sent {what}, but the limit {limit} is {max}.', sameLimits)
+export const overFixedLimit = /* @__PURE__ */ failure('ERR_SIZE', '{what}.', 'Make the other end ask for less at a time.')
+
+// The hosts do not fit together.
+
+export const sameName = /* @__PURE__ */ failure('ERR_SELF', 'this host and its peer are both called "{host}".', uniqueName)
+export const nameInUse = /* @__PURE__ */ failure(
+  'ERR_NAME',
+  'two hosts are called "{host}". The first stays connected, and the second was refused.',
+  uniqueName
+)
+export const ownStream = /* @__PURE__ */ failure(
+  'ERR_SELF',
+  'the connection leads back to this host itself.',
+  'Connect to the address of another host.'
+)
+export const otherHost = /* @__PURE__ */ failure(
+  'ERR_HELLO',
+  'expected the host "{expected}" at the other end, but "{host}" answered.',
+  'Correct the address, or the option host of the stream.'
+)
+export const otherNet = /* @__PURE__ */ failure('ERR_NET', '{peer} has {theirs}, but this host has {ours}.', sameNet)
+export const otherGeneration = /* @__PURE__ */ failure(
+  'ERR_NET',
+  '{peer} has {theirs}, but this host has {ours}.',
+  'Give each host the generation of the latest renewal (docs/operations/years.md).'
+)
+export const otherVersion = /* @__PURE__ */ failure(
+  'ERR_VERSION',
+  'the peer speaks version {version} of the protocol, which this host does not know.',
+  update
+)
+export const peerHasRooms = /* @__PURE__ */ failure(
+  'ERR_VERSION',
+  'the peer carries "rooms", but this end is a single store.',
+  roomsAtBoth
+)
+export const peerHasNoRooms = /* @__PURE__ */ failure(
+  'ERR_HELLO',
+  'the peer is a single store, but this end carries rooms.',
+  roomsAtBoth
+)
+export const keyOnlyThere = /* @__PURE__ */ failure('ERR_KEY', '{peer} requires a key, but this host has none.', sameKey)
+export const keyOnlyHere = /* @__PURE__ */ failure('ERR_KEY', 'this host requires a key, but {peer} has none.', sameKey)
+export const wrongKey = /* @__PURE__ */ failure(
+  'ERR_KEY',
+  '{peer} has another key than this host or, in a signed store, did not prove its identity.',
+  sameKey
+)
+export const noProof = /* @__PURE__ */ failure(
+  'ERR_HELLO',
+  '{peer} sent its hello, but no proof of its key within {ms} ms (helloMs).',
+  pipeBoth
+)
+export const keylessClient = /* @__PURE__ */ failure(
+  'ERR_KEY',
+  'this host requires a key, and a client has none.',
+  'Let clients in with ws({ clients: true }) or --http-clients.'
+)
+export const noRights = /* @__PURE__ */ failure('ERR_RIGHT', 'authorize grants {peer} no rights.', grant)
+export const noPacketRight = /* @__PURE__ */ failure('ERR_RIGHT', '{peer} sent a packet, which authorize does not allow.', grant)
+export const notAdmitted = /* @__PURE__ */ failure(
+  'ERR_RIGHT',
+  '{why}.',
+  'The server decides who may connect, with its options origins, admit and clients.'
+)
+export const badCertificate = /* @__PURE__ */ failure('ERR_CERTIFICATE', 'the certificate {whose} {why}.', issue)
+export const otherTls = /* @__PURE__ */ failure(
+  'ERR_CERTIFICATE',
+  'the peer speaks no TLS that this host supports ({why}).',
+  'Dial this port with tls://.'
+)
+export const tooManyStreams = /* @__PURE__ */ failure(
+  'ERR_PEERS',
+  'cannot take another connection, because the limit {limit} is reached.',
+  'Close some connections, or raise that limit.'
+)
+
+// There is no connection, or it was lost.
+
+export const cannotListen = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  'cannot listen: {why}.',
+  'Choose a free address of this machine, or stop the program that uses this one.'
+)
+export const invalidPort = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  'cannot dial port {port}.',
+  'Pass a port from 1 to 65535, and then the host: connect(4000, "localhost").'
+)
+export const noConnection = /* @__PURE__ */ failure('ERR_RESET', 'no connection was made ({why}).', serverRuns)
+export const noWebSocket = /* @__PURE__ */ failure(
+  'ERR_RESET',
+  'the server was not reached at {address}.',
+  'Check that it is running, and that it accepts WebSockets at that address.'
+)
+export const unansweredDial = /* @__PURE__ */ failure(
+  'ERR_TIMEOUT',
+  'nobody answered at {address} within {ms} ms (dialMs).',
+  'Check the address, and that no firewall blocks the port.'
+)
+export const closedAtOnce = /* @__PURE__ */ failure(
+  'ERR_RESET',
+  'the other end closed the connection without a hello.',
+  'Check the scheme of the address: a port that expects TLS does that.'
+)
+export const brokenConnection = /* @__PURE__ */ loss('ERR_RESET', 'the connection broke ({why}).', reconnect)
+export const cutFrame = /* @__PURE__ */ loss(
+  'ERR_CUT',
+  'the connection ended in the middle of a frame, after {bytes} bytes of it.',
+  reconnect
+)
+export const silentPeer = /* @__PURE__ */ loss(
+  'ERR_TIMEOUT',
+  'nothing was heard from {peer} for {ms} ms (timeoutMs is {timeoutMs}).',
+  checkPeer
+)
+export const unansweredPing = /* @__PURE__ */ loss(
+  'ERR_TIMEOUT',
+  'the peer did not answer a ping within {ms} ms (probeMs).',
+  redials
+)
+export const stoppedAnswering = /* @__PURE__ */ loss('ERR_TIMEOUT', '{peer} has stopped answering.', redials)
+export const endedByPeer = /* @__PURE__ */ loss('ERR_RESET', '{peer} ended the connection.', redials)
+export const unendedStream = /* @__PURE__ */ loss(
+  'ERR_TIMEOUT',
+  'the session was over, but the peer did not close its end within closeMs, so the connection was cut.',
+  reconnect
+)
+
+// What a client (`pull-gossip/client`) notices. It keeps its writes, and dials again.
+
+export const serverUndialled = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  '{server} could not be dialled{detail}.',
+  'Check the option connect.'
+)
+export const serverUnnamed = /* @__PURE__ */ failure(
+  'ERR_TIMEOUT',
+  'the function in connect gave no address within {ms} ms.',
+  'Make it return or throw sooner.'
+)
+export const serverUnreached = /* @__PURE__ */ failure('ERR_RESET', '{server} was not reached{detail}.', serverRuns)
+export const serverRefuses = /* @__PURE__ */ failure(
+  'ERR_RIGHT',
+  '{server} refused this client: {why}.',
+  'See the options origins, admit and clients of the server.'
+)
+export const serverUnreadable = /* @__PURE__ */ failure('ERR_FRAME', '{server} sent a message that is not JSON.', serverRuns)
+export const serverTooOld = /* @__PURE__ */ failure('ERR_VERSION', '{server} takes no clients.', 'Update its pull-gossip.')
+export const serverLost = /* @__PURE__ */ loss('ERR_RESET', '{server} was lost{detail}.', redials)
+export const serverSilent = /* @__PURE__ */ loss('ERR_TIMEOUT', '{server} sent nothing for {ms} ms.', redials)
+
+/** The problem and the remedy, by the word of a bye. `other` is for any word that is not listed. */
+type Byes = Readonly<Record<string, readonly [problem: string, remedy: string]>> & { other: readonly [string, string] }
+
+/** What a bye means to the store, rooms or node that gets it. */
+export const byes: Byes = {
+  frame: ['{peer} could not decode our data.', sameCodec],
+  size: ['{peer} received a frame that exceeds one of its limits.', sameLimits],
+  hello: ['{peer} received no hello from this host, or its option host names another one.', pipeBoth],
+  version: ['{peer} speaks another version of the protocol.', update],
+  net: ['{peer} belongs to another network.', sameNet],
+  self: ['{peer} has the same name as this host.', uniqueName],
+  name: ['{peer} is already connected to another host with the name of this one.', uniqueName],
+  key: ['{peer} does not have the same key as this host.', sameKey],
+  certificate: ['{peer} does not accept the certificate of this host.', issue],
+  right: ['{peer} grants this host no rights, or none for a packet that it sent.', grant],
+  lost: ['{peer} noticed that frames were lost or duplicated on the way.', orderly],
+  repeat: ['{peer} received the same changes again and again.', orderly],
+  full: ['{peer} has too many connections.', 'Connect again later, or raise its limits.'],
+  timeout: [
+    '{peer} heard nothing from this host for too long.',
+    'Check the network, and that this process is not blocked or suspended.'
+  ],
+  disk: ['{peer} cannot write its journal, or has just recovered from that.', 'Connect again. If this repeats, check its disk.'],
+  error: ['{peer} had an error of its own.', seePeer],
+  other: ['{peer} ended the session, and gave "{word}" as the reason.', seePeer]
+}
+
+/** What a bye means to the client that gets it. */
+export const clientByes: Byes = {
+  key: ['{server} requires a key, and a client has none.', 'Let clients in there, with ws({ clients: true }) or --http-clients.'],
+  right: ['{server} grants this client no rights.', grant],
+  full: ['{server} has too many clients, or is closing.', 'If this persists, raise its limits.'],
+  disk: ['{server} cannot write its journal.', 'Check its disk.'],
+  size: ['{server} got a larger message or more subscriptions than it allows.', 'Send or watch less.'],
+  close: ['{server} is closing.', redials],
+  life: ['{server} has restarted its store.', redials],
+  timeout: ['{server} heard nothing from this client for too long.', redials],
+  other: ['{server} ended the connection, and gave "{word}" as the reason.', seePeer]
+}
+
+/** Returns the error for a bye. `facts` name its sender: `peer`, or `server` for a client. */
+export function byeError(table: Byes, code: GossipErrorCode, word: string, facts: object): GossipError {
+  const [problem, remedy] = (Object.hasOwn(table, word) ? table[word] : undefined) ?? table.other
+  return failure(code, problem, remedy)({ ...facts, word, cause: word } as object)
+}
