@@ -168,7 +168,7 @@ export const repeatedChanges = /* @__PURE__ */ failure(
   'Check the program at the other end, because pull-gossip does not do this.'
 )
 export const overLimit = /* @__PURE__ */ failure('ERR_SIZE', 'the peer sent {what}, but the limit {limit} is {max}.', sameLimits)
-export const overFixedLimit = /* @__PURE__ */ failure('ERR_SIZE', '{what}.', 'Make the other end ask for less at a time.')
+export const overFixedLimit = /* @__PURE__ */ failure('ERR_SIZE', '{what}.', 'Make the other end ask for less.')
 
 // The hosts do not fit together.
 
@@ -225,6 +225,11 @@ export const keylessClient = /* @__PURE__ */ failure(
   'ERR_KEY',
   'this host requires a key, and a client has none.',
   'Let clients in with ws({ clients: true }) or --http-clients.'
+)
+export const silentClient = /* @__PURE__ */ failure(
+  'ERR_HELLO',
+  'a client connected, but sent nothing for {ms} ms (helloMs).',
+  'Check that it uses createClient, and that no proxy holds its messages back.'
 )
 export const noRights = /* @__PURE__ */ failure('ERR_RIGHT', 'authorize grants {peer} no rights.', grant)
 export const noPacketRight = /* @__PURE__ */ failure('ERR_RIGHT', '{peer} sent a packet, which authorize does not allow.', grant)
@@ -323,6 +328,8 @@ export const serverSilent = /* @__PURE__ */ loss('ERR_TIMEOUT', '{server} sent n
 /** The problem and the remedy, by the word of a bye. `other` is for any word that is not listed. */
 type Byes = Readonly<Record<string, readonly [problem: string, remedy: string]>> & { other: readonly [string, string] }
 
+type ByeFacts = ({ peer: string | null } | { server: string }) & { cause?: string }
+
 /** What a bye means to the store, rooms or node that gets it. */
 export const byes: Byes = {
   frame: ['{peer} could not decode our data.', sameCodec],
@@ -360,8 +367,9 @@ export const clientByes: Byes = {
   other: ['{server} ended the connection, and gave "{word}" as the reason.', seePeer]
 }
 
-/** Returns the error for a bye. `facts` name its sender: `peer`, or `server` for a client. */
-export function byeError(table: Byes, code: GossipErrorCode, word: string, facts: object): GossipError {
+/** Returns the error for a bye. `facts` name its sender, as `peer` or `server`, and may have a `cause`. */
+export function byeError(table: Byes, code: GossipErrorCode, word: string, facts: ByeFacts): GossipError {
   const [problem, remedy] = (Object.hasOwn(table, word) ? table[word] : undefined) ?? table.other
-  return failure(code, problem, remedy)({ ...facts, word, cause: word } as object)
+  const all = { ...facts, word }
+  return failure<string>(code, problem, remedy)(all as ByeFacts)
 }

@@ -9,13 +9,14 @@ import type { BusOptions, HearOptions } from '../host/bus/options.js'
 import { checkOptions, type Rules } from '../base/option-rules.js'
 import { hostOf } from '../host/core/options.js'
 import { GossipError, misuse, shown } from '../base/errors.js'
+import { warnOfFailure } from '../base/failure-warnings.js'
 import { isObject } from '../base/json.js'
 import { limits as defaults } from '../base/limits.js'
 import { tcp } from '../transport/tcp.js'
 import type { OwnTransport, Transport } from '../transport/transport.js'
 import { writeIp } from '../transport/uri.js'
 import { nodePlatform } from './create.js'
-import { LinkWarnings } from './links/link-warnings.js'
+import { warnOfLinks } from './links/link-warnings.js'
 import { GossipNode } from './node.js'
 import type { NodeOptions } from './options.js'
 import type { NodePeer } from './links/peers.js'
@@ -108,9 +109,15 @@ export class NodeBus<E extends EventMap<E> = AnyEvents> extends Bus<E> {
     options: HearOptions
   ) {
     super(node.core, options)
-    const warnings = new LinkWarnings(node.host, nodePlatform)
+    const { host, core } = node
+    // The user cannot listen to the node, so the listeners of `stream` count.
+    const listened = { host, core, hasListeners: () => this.stream.hasListeners('backoff') }
+    node.on('refused', (_, address, error) => {
+      const subject = `${host} refused ${address ?? 'a connection'}`
+      if (error !== undefined) warnOfFailure(error, { host: core, subject, hint: 'listen to the event error of its stream' })
+    })
     node.on('backoff', (hostOrUri, wait) => {
-      warnings.onBackoff(hostOrUri, wait, this.stream.hasListeners('backoff'))
+      warnOfLinks(listened, 'backoff', [hostOrUri, wait])
       this.stream.emit('backoff', hostOrUri, wait)
     })
     node.on('error', (error) => this.stream.reportError(error))

@@ -2,7 +2,7 @@
  * Keeps the authors' numbers of one direction of a session. A box is bound to its author's id, but
  * a message mostly has only the number.
  */
-import { sessionError } from '../base/errors.js'
+import { overLimit } from '../base/failures.js'
 import { readAuthor } from '../protocol/log/author.js'
 import { must } from '../protocol/wire/checks.js'
 
@@ -40,7 +40,7 @@ export class AuthorNumbers {
     must(Number.isSafeInteger(Number(number)) && String(Number(number)) === number && readAuthor(id) !== null, 'author')
     // Forgotten authors keep their numbers until the session ends.
     if (this.ids.size >= 2 * this.authorsMax)
-      throw sessionError('ERR_SIZE', `a session named more than twice authorsMax ${this.authorsMax} authors`)
+      throw overLimit({ what: 'more than twice as many authors as fit', limit: 'authorsMax', max: this.authorsMax })
     this.ids.set(number, id)
   }
 

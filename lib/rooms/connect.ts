@@ -2,7 +2,9 @@
  * Implements `rooms.connect`: keeps one stream of rooms to one address, and tells its state.
  */
 import { withoutUserAndQuery } from '../base/address.js'
-import { GossipError, misuse, reasonIn, sessionError, shown, type SessionError } from '../base/errors.js'
+import { GossipError, misuse, reasonIn, shown, type SessionError } from '../base/errors.js'
+import { warnOfDial } from '../base/failure-warnings.js'
+import { endedByPeer, stoppedAnswering, unansweredPing } from '../base/failures.js'
 import { isObject } from '../base/json.js'
 import type { Limits } from '../base/limits.js'
 import { checkOptions, span } from '../base/option-rules.js'
@@ -10,7 +12,6 @@ import { Published } from '../base/published.js'
 import { alarmOf, type Alarm, type Time } from '../base/time.js'
 import { turnOf } from '../base/turns.js'
 import { Waiters } from '../base/wait.js'
-import { warn } from '../base/warn.js'
 import { Redial, type DialledLink } from '../transport/redial.js'
 import type { OwnTransport } from '../transport/transport.js'
 import type { PendingRoom } from './events.js'
@@ -66,9 +67,6 @@ const reviewMs = 50
 
 /** With many pending rooms, the delay is a millisecond for so many. */
 const roomsPerMs = 50
-
-/** After this many failed dials, a connection without subscribers warns. */
-const quietFailures = 8
 
 /** A connection that dials again whenever it is lost. Create it with `rooms.connect`. */
 export class RoomsConnection {
@@ -205,11 +203,9 @@ export class RoomsConnection {
   private onFailure(failures: number, error: Error | null): void {
     this.reviewSoon()
     this.rooms.streams.reviewPeers()
-    if (failures !== quietFailures || this.published.hasSubscribers || this.waiters.size > 0) return
-    const why = error?.message ?? 'the peer ended the connection.'
-    warn(
-      `the rooms of "${this.rooms.host}" cannot connect to ${this.redial.uri}: ${why} The connection's status has each failure.`
-    )
+    if (this.published.hasSubscribers || this.waiters.size > 0) return
+    const subject = `the rooms of "${this.rooms.host}" cannot connect to ${this.redial.uri}`
+    warnOfDial(error, failures, { host: this, subject, hint: "subscribe to the connection's status" })
   }
 
   private reviewSoon(): void {
@@ -243,10 +239,9 @@ export class RoomsConnection {
   /** Why there is no working stream; null during the first dial. */
   private failure(): SessionError | null {
     const { link, lastError, hasFailed, uri } = this.redial
-    if (link?.stream.isGreeted === true)
-      return new GossipError('ERR_TIMEOUT', `${uri} has stopped answering; it is dialled again.`)
+    if (link?.stream.isGreeted === true) return stoppedAnswering({ peer: uri })
     if (lastError !== null || !hasFailed) return lastError
-    return new GossipError('ERR_RESET', `${uri} ended the connection; it is dialled again.`)
+    return endedByPeer({ peer: uri })
   }
 
   private publish(next: ConnectionStatus): void {
@@ -271,7 +266,7 @@ function probe(stream: RoomsStream, time: Time, { probeMs }: Limits): void {
   stream.ping()
   time.after(probeMs, () => {
     if (stream.heardAt > heardAt) return
-    stream.source(sessionError('ERR_TIMEOUT', `the peer did not answer a ping within ${probeMs} ms`), () => {})
+    stream.source(unansweredPing({ ms: probeMs }), () => {})
   }, true)
 }
 

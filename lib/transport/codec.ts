@@ -3,6 +3,7 @@
  *
  * On Node it outputs Buffers, because many modules there require them.
  */
+import { uncalledCodec } from '../base/failures.js'
 import { doubleline as plain, type Codec } from '../protocol/wire/codec.js'
 import type { Through } from '../base/pull.js'
 
@@ -16,8 +17,19 @@ type Buffers = { from: (memory: ArrayBufferLike, offset: number, length: number)
 const buffers = (globalThis as { Buffer?: Buffers }).Buffer
 
 export const doubleline: Codec = {
-  parse: (options) => plain.parse(options),
-  stringify: () => buffers === undefined ? plain.stringify() : asBuffers(plain.stringify(), buffers)
+  parse(options) {
+    checkCalled('parse', options)
+    return plain.parse(options)
+  },
+  stringify(given?: unknown) {
+    checkCalled('stringify', given)
+    return buffers === undefined ? plain.stringify() : asBuffers(plain.stringify(), buffers)
+  }
+}
+
+/** `pull(source, doubleline.parse, …)` passes the source, where the options belong. */
+function checkCalled(stage: string, given: unknown): void {
+  if (typeof given === 'function') throw uncalledCodec({ stage })
 }
 
 function asBuffers(stringify: Through<unknown, Uint8Array>, { from }: Buffers): Through<unknown, Uint8Array> {

@@ -1,7 +1,9 @@
 /**
  * Defines the connection that all transports provide, and its errors.
  */
-import { GossipError } from '../base/errors.js'
+import { GossipError, isGossipError, reasonIn } from '../base/errors.js'
+import { isServerMissing } from '../base/failure-warnings.js'
+import { brokenConnection, noConnection } from '../base/failures.js'
 import type { Duplex } from '../base/pull.js'
 
 /** An open connection: a duplex stream of bytes, and the identity of the peer. */
@@ -50,12 +52,14 @@ export function copyOfCarrier<Given extends Carrier>(carrier: Given): Given {
 
 /** Returns the error for a connection that did not close cleanly. */
 export function broken(cause: unknown): GossipError {
-  return new GossipError('ERR_RESET', `the connection broke (${whyOf(cause)}); data in transit may be lost.`, { cause })
+  // This package has dropped the connection, and its reason has a remedy already.
+  if (isGossipError(cause)) return new GossipError('ERR_RESET', reasonIn(cause), { cause })
+  return isServerMissing(cause) ? unreached(cause) : brokenConnection({ why: whyOf(cause), cause })
 }
 
 /** Returns the error for a failed dial. */
 export function unreached(cause: unknown): GossipError {
-  return new GossipError('ERR_RESET', `no connection was made (${whyOf(cause)}); nothing was sent.`, { cause })
+  return noConnection({ why: whyOf(cause), cause })
 }
 
 /** Returns the message of an error. An AggregateError has none, so its parts are joined. */

@@ -5,6 +5,7 @@ import dns, { type LookupAddress } from 'node:dns'
 import { isIP, type AddressInfo, type ListenOptions, type LookupFunction, type Server, type Socket } from 'node:net'
 import type { Server as TlsServer, TLSSocket } from 'node:tls'
 import { GossipError } from '../base/errors.js'
+import { cannotListen } from '../base/failures.js'
 import { interfaceAddresses, needsZone, withoutZone, zoneOf } from './interfaces.js'
 import { race } from './race.js'
 import { unreached, type Connection } from './connection.js'
@@ -77,11 +78,11 @@ export function reached(advertised: string, remote: string | undefined): string 
   if (advertised === '0.0.0.0') {
     if (isIP(remote) !== 6 || remote.startsWith('::ffff:')) return remote
     if (remote === '::1') return '127.0.0.1'
-    throw new GossipError('ERR_OPTION', `the peer listens on IPv4 alone, and is connected from ${remote}.`)
+    throw new GossipError('ERR_OPTION', `the peer listens only on IPv4, but is connected from ${remote}. Set advertise there.`)
   }
   if (needsZone(advertised) && zoneOf(remote) !== '') return withoutZone(advertised) + zoneOf(remote)
   if (isLoopback(advertised) && !isOwnAddress(remote)) {
-    throw new GossipError('ERR_OPTION', `${advertised} is a loopback address of another machine.`)
+    throw new GossipError('ERR_OPTION', `${advertised} is a loopback address of another machine. Set advertise there.`)
   }
   return advertised
 }
@@ -196,7 +197,7 @@ export async function listenAt(host: string, port: number, make: () => Server, t
 export function listen(server: Server, where: ListenOptions): Promise<void> {
   return new Promise((resolve, reject) => {
     server.on('error', (cause) => {
-      reject(new GossipError('ERR_OPTION', `cannot listen: ${cause.message}; nothing was changed.`, { cause }))
+      reject(cannotListen({ why: cause.message, cause }))
     })
     server.listen(where, resolve)
   })

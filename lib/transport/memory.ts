@@ -3,7 +3,7 @@
  *
  * Each call of `memory()` creates a separate network. Nodes that should connect must share one.
  */
-import { misuse } from '../base/errors.js'
+import { cannotListen } from '../base/failures.js'
 import { joined } from './pipe.js'
 import { unreached, type Connection } from './connection.js'
 import type { Transport } from './transport.js'
@@ -15,7 +15,7 @@ export function memory(): Transport {
   const listeners = new Map<string, Accept>()
   return {
     async listen(uri, accept) {
-      if (listeners.has(uri)) throw misuse(`cannot listen: ${uri} is in use`)
+      if (listeners.has(uri)) throw cannotListen({ why: `${uri} is in use` })
       listeners.set(uri, accept)
       return {
         uri,

@@ -3,7 +3,8 @@
  *
  * Such a client never sends a frame delimiter, so the host would wait and report nothing.
  */
-import { GossipError } from '../base/errors.js'
+import type { GossipError } from '../base/errors.js'
+import { httpClient, tlsClient } from '../base/failures.js'
 import type { Connection } from './connection.js'
 
 const http = /^(GET|HEAD|POST|PUT|DELETE|OPTIONS|PATCH|CONNECT|PRI) /
@@ -14,18 +15,18 @@ export function rejectOtherProtocols(connection: Connection): Connection {
   let isFirst = true
   return Object.assign(connection, {
     source: ((abort, cb) => source(abort, (end, chunk) => {
-      const what = isFirst && !end && chunk !== undefined ? otherProtocolOf(chunk) : null
+      const error = isFirst && !end && chunk !== undefined ? otherProtocolOf(chunk) : null
       isFirst = false
-      if (what === null) return end ? cb(end) : cb(null, chunk)
-      source(true, () => cb(new GossipError('ERR_FRAME', `what dialled ${what}; its data was discarded.`)))
+      if (error === null) return end ? cb(end) : cb(null, chunk)
+      source(true, () => cb(error))
     })) satisfies Connection['source']
   })
 }
 
-/** Returns the protocol and a remedy, or null if the bytes are neither HTTP nor TLS. */
-function otherProtocolOf(chunk: Uint8Array): string | null {
+/** Returns the error for that protocol, or null if the bytes are neither HTTP nor TLS. */
+function otherProtocolOf(chunk: Uint8Array): GossipError | null {
   // The record type of a TLS handshake.
-  if (chunk[0] === 0x16) return 'speaks TLS, and this address is of tcp://: dial it with tcp://, or listen at tls://'
+  if (chunk[0] === 0x16) return tlsClient()
   const isHttp = http.test(String.fromCharCode(...chunk.subarray(0, 8)))
-  return isHttp ? 'speaks HTTP, and this address is of tcp://: pages need a ws:// address' : null
+  return isHttp ? httpClient() : null
 }

@@ -2,7 +2,8 @@
  * Dials with the browser's WebSocket. A page can dial, but cannot listen.
  */
 import { withoutUserAndQuery } from '../base/address.js'
-import { GossipError, misuse, shown } from '../base/errors.js'
+import { misuse, shown, type GossipError } from '../base/errors.js'
+import { noWebSocket } from '../base/failures.js'
 import type { Connection } from './connection.js'
 import type { Transport } from './transport.js'
 import { opened } from './websocket.js'
@@ -14,8 +15,7 @@ declare const globalThis: { location?: { href: string } }
 export function dialSocket(uri: string, signal: AbortSignal): Promise<Connection> {
   const address = withoutUserAndQuery(uri)
   // Browsers hide the cause from pages.
-  const message = `the server was not reached at ${address}; nothing was sent. See that it runs, and takes WebSockets there.`
-  const unreached = (cause: unknown): GossipError => new GossipError('ERR_RESET', message, { cause })
+  const unreached = (cause: unknown): GossipError => noWebSocket({ address, cause })
   const socket = new WebSocket(uri)
   return new Promise((resolve, reject) => {
     opened(socket, signal, unreached).then(resolve, reject)

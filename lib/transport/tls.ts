@@ -8,6 +8,7 @@
 import type { X509Certificate } from 'node:crypto'
 import type { Server, TLSSocket } from 'node:tls'
 import { GossipError, misuse, shown } from '../base/errors.js'
+import { badCertificate, otherTls } from '../base/failures.js'
 import { limits } from '../base/limits.js'
 import { crypto, tls as tlsOf } from './builtin.js'
 import { boundHandshakes, opened, overIp, type Lookup } from './ip.js'
@@ -89,16 +90,14 @@ export function tls({ lookup, ...given }: TlsOptions): SecuredTransport<Omit<Tls
         server.on('tlsClientError', (cause: NodeJS.ErrnoException, { remoteAddress }) => {
           // A port check that sends nothing is not reported.
           if (cause.code?.startsWith('ERR_SSL') !== true) return
-          const message = `the client speaks no TLS that this host supports (${cause.message}).`
-          refuse(remoteAddress ?? null, new GossipError('ERR_CERTIFICATE', message, { cause }))
+          refuse(remoteAddress ?? null, otherTls({ why: cause.message, cause }))
         })
         return boundHandshakes(server)
       },
       async dial(host, port, signal) {
         // Every peer would refuse this certificate, and its refusal does not carry the reason.
         if (!canDial(new (crypto().X509Certificate)(pem.cert))) {
-          const message = `the certificate of this host cannot dial: ${bothUsages}; nothing was opened.`
-          throw new GossipError('ERR_CERTIFICATE', message)
+          throw badCertificate({ whose: 'of this host', why: `cannot dial: ${bothUsages}` })
         }
         const socket = tlsOf().connect({ host, port, ...pem, ...both, checkServerIdentity: () => undefined })
         const connection = await opened(socket, 'secureConnect', signal)
@@ -114,10 +113,8 @@ export function tls({ lookup, ...given }: TlsOptions): SecuredTransport<Omit<Tls
 /** Sets `connection.host` from the peer's certificate. Returns an error if that is not valid. */
 function verifyPeer(socket: TLSSocket, connection: Connection, ca: readonly Buffer[]): GossipError | null {
   const { remoteAddress, remotePort } = connection
-  const subject = `the certificate at ${remoteAddress}:${remotePort}`
-  const refusal = (why: string, options?: ErrorOptions): GossipError => (
-    new GossipError('ERR_CERTIFICATE', `${subject} ${why}; no data was exchanged.`, options)
-  )
+  const whose = `at ${remoteAddress}:${remotePort}`
+  const refusal = (why: string, options?: ErrorOptions): GossipError => badCertificate({ whose, why, ...options })
   const certificate = socket.getPeerX509Certificate()
   if (!socket.authorized) {
     const cause = socket.authorizationError

@@ -6,6 +6,7 @@ import type { Server as HttpsServer } from 'node:https'
 import { isIP } from 'node:net'
 import { subprotocol } from '../protocol/wire/client-messages.js'
 import { GossipError, misuse } from '../base/errors.js'
+import { notAdmitted } from '../base/failures.js'
 import { limits } from '../base/limits.js'
 import { http, https, tls } from './builtin.js'
 import { clientAddressOf, type IsProxy } from './forwarded.js'
@@ -69,7 +70,7 @@ export async function listenForWebSockets(
       connection.source(new Error(why), () => {})
       // A close reason may have at most 123 bytes.
       socket.close(refused, Buffer.byteLength(why) > 123 ? 'this page may not connect' : why)
-      return refuse(remoteAddress ?? null, new GossipError('ERR_RIGHT', `${why.replace(/\.$/, '')}; no data was exchanged.`))
+      return refuse(remoteAddress ?? null, notAdmitted({ why: why.replace(/\.$/, '') }))
     } finally {
       clearTimeout(timeout)
     }

@@ -4,7 +4,7 @@
  * Data travels as Buffers. A number acknowledges that many bytes, which the receiver has consumed.
  * A sender pauses while `windowBytes` are unacknowledged.
  */
-import { sessionError } from '../../base/errors.js'
+import { invalidFrame } from '../../base/failures.js'
 import { isWhole } from '../../base/limits.js'
 import { ignore, type SourceCallback } from '../../base/pull.js'
 import { pump } from '../../base/pump.js'
@@ -98,7 +98,7 @@ class Window implements Driver {
     } else if (isWhole(item) && item <= this.#sent) {
       this.#sent -= item
       if (this.#sent < windowBytes) this.#resume()
-    } else this.events.failWith(sessionError('ERR_FRAME', 'the peer did not keep to the window of its call'))
+    } else this.events.failWith(invalidFrame({ what: 'more than the window of its call allows' }))
   }
 
   #send(): void {

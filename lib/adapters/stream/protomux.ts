@@ -15,7 +15,8 @@
  * Protomux rejects a channel that the other side has not asked for yet. The side that comes second
  * then opens the channel, and `pair` tells the first.
  */
-import { misuse, sessionError, shown } from '../../base/errors.js'
+import { misuse, shown } from '../../base/errors.js'
+import { noChannel } from '../../base/failures.js'
 import { encoder } from '../../base/json.js'
 import { broken } from '../../transport/connection.js'
 import { Signal } from './drivers.js'
@@ -163,11 +164,10 @@ class ChannelWire implements Wire {
     this.#channel = null
     this.#writable.wake()
     const { destroyed } = this.mux.stream
-    const absent = `the peer has no channel ${shown(this.name)} of ${protocol}`
     this.line.interrupt(
       destroyed || channel.opened
         ? broken(new Error(`the ${destroyed ? 'socket' : 'channel'} was closed`))
-        : sessionError('ERR_HELLO', absent, 'and another begins when the peer opens that channel')
+        : noChannel({ channel: this.name, protocol })
     )
   }
 }

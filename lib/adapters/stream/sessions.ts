@@ -8,12 +8,12 @@
  * - A port is a line within one program. An error other than a timeout would repeat, so it closes
  *   the port. With `onEnd` the port is always closed, because the caller may replace it.
  */
-import { isGossipError, sessionError, type GossipError, type SessionError } from '../../base/errors.js'
+import { isGossipError, type GossipError, type SessionError } from '../../base/errors.js'
+import { warnOfFailure } from '../../base/failure-warnings.js'
+import { noMux } from '../../base/failures.js'
 import type { Limits } from '../../base/limits.js'
 import { ignore, type Duplex } from '../../base/pull.js'
 import { realTime, type Time } from '../../base/time.js'
-import { isLost } from '../../base/lost.js'
-import { warn } from '../../base/warn.js'
 import type { Core } from '../../host/core/core.js'
 import { limitsOfStream } from '../../host/core/inspect.js'
 import type { Linkable } from '../../host/core/link-in-memory.js'
@@ -45,23 +45,6 @@ export function coreOf(store: Linkable): Core | null {
 
 function roomsOf(store: unknown): Rooms | null {
   return has(store, 'review', 'pending', 'on') ? store as unknown as Rooms : null
-}
-
-/** The codes that each store has warned of. A stranger can cause errors at will. */
-const warnedCodes = /* @__PURE__ */ new WeakMap<Linkable, Set<unknown>>()
-
-function warnOnce(store: Linkable, error: SessionError): void {
-  const { code, cause, message } = error
-  if (isLost(isGossipError(cause) ? cause : error)) return
-  const kind = isGossipError(cause) ? cause.code : code
-  const warned = warnedCodes.get(store) ?? new Set()
-  if (warned.has(kind)) return
-  warnedCodes.set(store, warned.add(kind))
-  warn(`a session of "${store.host}" failed: ${message} Pass onEnd to replicate, to hear of each failure.`)
-}
-
-function lackOfMux(): GossipError {
-  return sessionError('ERR_HELLO', 'only the peer has a Protomux on this socket: pass Protomux.from(socket) to replicate')
 }
 
 export class Sessions implements Keeper {
@@ -186,7 +169,7 @@ export class Sessions implements Keeper {
 
   #end(attempt: Attempt, reason: SessionError | null): void {
     if (attempt.isReplaced === true) return
-    const error = this.#giveUp !== null && reason?.code === 'ERR_HELLO' ? lackOfMux() : reason
+    const error = this.#giveUp !== null && reason?.code === 'ERR_HELLO' ? noMux() : reason
     this.#giveUp?.()
     attempt.isOver = true
     if (attempt.stream !== null && attempt.connection !== null) this.#releaseLater(attempt.connection)
@@ -198,7 +181,16 @@ export class Sessions implements Keeper {
     this.#graceMs = own === null ? this.#limits.closeMs : 0
     this.review()
     if (this.onEnd !== undefined) this.onEnd(error)
-    else if (error !== null && !isClosed) warnOnce(this.store, error)
+    else if (error !== null && !isClosed) this.#warn(error)
+  }
+
+  #warn(error: SessionError): void {
+    const { store } = this
+    warnOfFailure(error, {
+      host: this.#core ?? store,
+      subject: `a stream of "${store.host}" failed`,
+      hint: 'pass onEnd to replicate'
+    })
   }
 
   /** `error` is this host's own reason for the end. */

@@ -16,7 +16,8 @@ import {
   type Topic
 } from '../../protocol/wire/client-messages.js'
 import type { Link } from '../../protocol/dial/link.js'
-import { isGossipError, sessionError } from '../../base/errors.js'
+import { isGossipError } from '../../base/errors.js'
+import { overFixedLimit } from '../../base/failures.js'
 import type { Visitor } from '../../host/store/query/rankings.js'
 import type { Store } from '../../host/store/store.js'
 import type { Connection } from '../../transport/connection.js'
@@ -241,10 +242,9 @@ export class Guest implements RowReader {
     if (topic[2] > 0) this.#lists += 1
     if (topic[3]?.order === 'value') this.#ranked += 1
     if (this.#subscriptions.size >= topicsMax || this.#lists > listsMax || this.#ranked > rankedMax) {
-      throw sessionError(
-        'ERR_SIZE',
-        `a client subscribed to more than ${topicsMax} names, ${listsMax} lists or ${rankedMax} queries by value`
-      )
+      throw overFixedLimit({
+        what: `a client subscribed to more than ${topicsMax} names, ${listsMax} lists or ${rankedMax} queries by value`
+      })
     }
     this.#subscriptions.set(key, this.#feedOf(key, topic, takesChanges))
   }

@@ -8,7 +8,8 @@
 import { kinds, type Do, type Kind } from '../../protocol/wire/client-messages.js'
 import { InboundLimits, type InboundLimit } from '../../protocol/dial/inbound-limits.js'
 import { Link } from '../../protocol/dial/link.js'
-import { isGossipError, misuse, sessionError, untold, type GossipError } from '../../base/errors.js'
+import { isGossipError, misuse, type GossipError } from '../../base/errors.js'
+import { keylessClient, silentClient } from '../../base/failures.js'
 import { watchNames } from '../../host/core/watch-names.js'
 import type { Store } from '../../host/store/store.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
@@ -150,10 +151,7 @@ export class ClientServer implements GuestContext {
   /** @throws GossipError `ERR_KEY`, `ERR_RIGHT` */
   #authorize({ user, client }: Connection, address: string | null): Writes {
     const { store, store: { replica: { keyCheck } } } = this
-    if (keyCheck.handshake !== null && client !== 'keyless') {
-      const problem = 'a client has no key, and this host has one: let clients in by ws({ clients: true }) or --http-clients'
-      throw sessionError('ERR_KEY', problem, untold)
-    }
+    if (keyCheck.handshake !== null && client !== 'keyless') throw keylessClient()
     const access = { id: user ?? address, host: null, isPublic: true, onError: this.#onAuthorizeError }
     return new Writes(store, keyCheck.authorize(access, { host: clientHost, life: '' }))
   }
@@ -208,7 +206,7 @@ export class ClientServer implements GuestContext {
     for (const guest of this.#guests.keys()) {
       const silentMs = now - guest.heardAt
       if (!guest.hasSpoken && silentMs >= helloMs) {
-        this.fail(guest, sessionError('ERR_HELLO', `a client sent nothing for ${helloMs} ms`))
+        this.fail(guest, silentClient({ ms: helloMs }))
       } else if (silentMs >= timeoutMs) this.#end(guest, 'timeout')
       else {
         guest.beat(silentMs >= timeoutMs / 3)

@@ -1,9 +1,8 @@
 /**
  * Creates and tracks the open streams of a host.
  */
-import { GossipError } from '../../base/errors.js'
-import { isMissingOrUnreadable } from '../../base/lost.js'
-import { warn } from '../../base/warn.js'
+import { markHeard, warnOfFailure } from '../../base/failure-warnings.js'
+import { tooManyStreams } from '../../base/failures.js'
 import { Session } from '../../protocol/sync/session.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
 import { withoutRequest } from '../../protocol/wire/ascii.js'
@@ -31,7 +30,6 @@ export class Streams {
   readonly #past = traffic()
   readonly #wakeQueue: WakeQueue
   #isClosed = false
-  #hasWarned = false
   #onIdle = (): void => {}
 
   constructor(private readonly core: Core, private readonly debug: Debug | null) {
@@ -44,9 +42,7 @@ export class Streams {
   /** @throws GossipError `ERR_PEERS` */
   begin(options: SessionOptions, ends: StreamEnds): { session: Session; stream: SessionStream } {
     const { core: { replica, time }, debug, open } = this
-    if (open.size >= replica.limits.peersMax) {
-      throw new GossipError('ERR_PEERS', `${open.size} streams are open, which is the limit peersMax; no stream was made.`)
-    }
+    if (open.size >= replica.limits.peersMax) throw tooManyStreams({ limit: `peersMax (${replica.limits.peersMax})` })
     const session = new Session(replica, options, time.now())
     this.core.membership?.attach(session)
     const trace: Trace | null = debug && ((way, frame) => this.core.call(() => {
@@ -74,16 +70,14 @@ export class Streams {
 
   /** Reports that a session has ended. Its stream may still be read. */
   ended(session: Session, error: Error | null): void {
+    const { core } = this
     const { onEnd, isUnwatched } = this.open.get(session) ?? {}
-    if (isUnwatched === true && session.peer === null && error !== null) this.#warnOfFailedStart(error)
-    this.core.call(() => onEnd?.(error))
-  }
-
-  /** Warns that a server is missing or speaks another codec. Only once, because strangers can cause it too. */
-  #warnOfFailedStart(error: Error): void {
-    if (this.#hasWarned || !isMissingOrUnreadable(error) || this.core.isHeard('error')) return
-    this.#hasWarned = true
-    warn(`a stream of "${this.core.host}" failed: ${error.message} Pass onEnd to createStream, to hear of each failure.`)
+    // The core emits `error` only for a peer that has not identified itself.
+    if (session.peer === null && core.isHeard('error')) markHeard(error)
+    if (isUnwatched === true && error !== null && !core.isClosed) {
+      warnOfFailure(error, { host: core, subject: `a stream of "${core.host}" failed`, hint: 'pass onEnd to createStream' })
+    }
+    core.call(() => onEnd?.(error))
   }
 
   /** Sets the deadline at which the open streams are aborted. */

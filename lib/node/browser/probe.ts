@@ -1,7 +1,7 @@
 /**
  * Tests a page's link after a sleep or a change of network, which may have ended it without a word.
  */
-import { sessionError } from '../../base/errors.js'
+import { unansweredPing } from '../../base/failures.js'
 import type { Time } from '../../base/time.js'
 import { probeMs } from '../../base/wake.js'
 import type { Session } from '../../protocol/sync/session.js'
@@ -13,6 +13,6 @@ export function probe(session: Session, time: Time): void {
   session.wake()
   time.after(probeMs, () => {
     if (session.state !== 'open' || heartbeat.heardAt > heardAt) return
-    session.end(sessionError('ERR_TIMEOUT', `the peer did not answer a ping within ${probeMs} ms`))
+    session.end(unansweredPing({ ms: probeMs }))
   }, true)
 }

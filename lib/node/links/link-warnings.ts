@@ -1,55 +1,32 @@
 /**
- * Emits process warnings about links, if the user has no listener for `backoff` or `refused`.
+ * Passes a node's failed links to the rule of warnings, if the user has no listener for them.
  */
-import { isGossipError } from '../../base/errors.js'
+import { withoutUserAndQuery } from '../../base/address.js'
+import { warnOfDial, warnOfFailure, type Warning } from '../../base/failure-warnings.js'
+import { ownStream, rowOf, tooManyStreams } from '../../base/failures.js'
 import type { NodeEvents } from '../events.js'
-import { mismatchOf, RepeatFilter } from './link-refusals.js'
-import type { Platform } from '../platform.js'
 
-/**
- * After this many failed dials, the address is probably wrong. The dials take about 30 s, which
- * gives a host time to start.
- */
-const failuresMax = 8
+/** `core` is the host whose warnings are counted together. */
+type Node = { readonly host: string; readonly core: object; hasListeners(event: keyof NodeEvents): boolean }
 
-/** Says why a dial failed. At an address where no host was met, the scheme may be the wrong one. */
-export function explainFailure(hostOrUri: string, error: Error | null): string {
-  if (error === null) return 'the connection was closed without a word. A port that expects TLS does that: check the scheme.'
-  const isOtherProtocol = hostOrUri.includes('://') && isGossipError(error) && error.code === 'ERR_CUT'
-  return isOtherProtocol ? `${error.message} A port that speaks HTTP does that: dial it with ws:// or wss://.` : error.message
-}
-
-export class LinkWarnings {
-  readonly #repeats = new RepeatFilter()
-  #hasWarnedOfRefusal = false
-
-  constructor(private readonly host: string, private readonly platform: Platform) {}
-
-  /**
-   * Warns of an address at which no host has ever answered. Also warns of a mismatch, such as a
-   * wrong key, once in ten minutes for each host.
-   *
-   * There is no warning if the node dialled itself. That is normal for a DNS name that lists all
-   * hosts.
-   */
-  onBackoff(hostOrUri: string, { error, failures }: NodeEvents['backoff'][1], hasListener: boolean): void {
-    if (hasListener) return
-    const why = mismatchOf(error)?.why
-    const isDue = why === undefined
-      ? failures === failuresMax && hostOrUri.includes('://')
-      : why !== 'self' && this.#repeats.take(why, hostOrUri, performance.now())
-    if (isDue) this.platform.warn(`${this.host} has no link to ${hostOrUri}: ${explainFailure(hostOrUri, error)}`)
-  }
-
-  /**
-   * Warns the first time that a web page or a host is refused for lack of rights. A browser does
-   * not tell a page why it was refused, so the developer can see the reason only here.
-   *
-   * Later refusals are not reported: strangers could cause any number of them.
-   */
-  onRefused(hasListener: boolean, ...[why, address, error]: NodeEvents['refused']): void {
-    if (why !== 'right' || hasListener || this.#hasWarnedOfRefusal) return
-    this.#hasWarnedOfRefusal = true
-    this.platform.warn(`${this.host} refused ${address}: ${error?.message}`)
+/** Call it with each event of a node. */
+export function warnOfLinks<Event extends keyof NodeEvents>(node: Node, event: Event, args: NodeEvents[Event]): void {
+  if (node.hasListeners(event)) return
+  const warning = (what: string): Warning => (
+    { host: node.core, subject: `${node.host} ${what}`, hint: `listen to the event ${event}` }
+  )
+  if (event === 'backoff') {
+    const [whom, { error, failures }] = args as NodeEvents['backoff']
+    // A node dials itself if a DNS name lists all hosts, which is normal.
+    if (rowOf(error) === ownStream) return
+    // A host that was met before may be away for long. Only an address at which none has answered is probably wrong.
+    const isAddress = whom.includes('://')
+    warnOfDial(error, isAddress ? failures : 0, warning(`has no link to ${isAddress ? withoutUserAndQuery(whom) : whom}`))
+  } else if (event === 'refused') {
+    const [why, address, error = tooManyStreams({ limit: why })] = args as NodeEvents['refused']
+    warnOfFailure(error, warning(`refused ${address ?? 'a connection'}`))
+  } else if (event === 'disconnect' && !node.hasListeners('backoff')) {
+    const [host, error] = args as NodeEvents['disconnect']
+    if (error !== null) warnOfDial(error, 0, warning(`has no link to ${host}`))
   }
 }

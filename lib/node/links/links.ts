@@ -12,11 +12,12 @@ import type { CloseReason, Link, LinkEnd, LinkMessage } from '../../protocol/dia
 import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
 import { BoundedMap } from '../../base/bounded-map.js'
 import type { GossipError } from '../../base/errors.js'
+import { nameInUse } from '../../base/failures.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
 import { turnAway } from '../../transport/turn-away.js'
 import { DialAttempts } from './dial-attempts.js'
-import { explainBye, mismatchOf, nameTaken, RepeatFilter, type Mismatch } from './link-refusals.js'
+import { explainBye, mismatchOf, RepeatFilter, type Mismatch } from './link-refusals.js'
 import type { NodeMesh } from '../mesh/members.js'
 import type { Messenger } from '../packets/messenger.js'
 import { OpenLinks } from './open-links.js'
@@ -86,7 +87,7 @@ export class Links {
 
   /** Handles the end of a link's session. */
   ended(link: Link, end: LinkEnd): void {
-    const error = explainBye(end.error, this.open.get(link)?.session.name ?? 'the peer')
+    const error = explainBye(end.error, link.peer?.host ?? link.uri ?? link.address)
     const isInbound = link.uri === null
     const mismatch = isInbound && link.peer === null && !end.mirrored ? mismatchOf(error) : null
     if (mismatch !== null) this.reportRefusal(mismatch.why, link.address, mismatch.error)
@@ -199,6 +200,6 @@ export class Links {
   #closeLink(link: Link, reason: CloseReason): void {
     if (this.open.get(link) === undefined) return
     this.open.close(link, reason)
-    if (reason === 'name') this.reportRefusal(reason, link.address ?? link.uri, nameTaken(link.peer?.host ?? ''))
+    if (reason === 'name') this.reportRefusal(reason, link.address ?? link.uri, nameInUse({ host: link.peer?.host ?? '' }))
   }
 }

@@ -8,7 +8,7 @@
 import { passingChannel } from '../../protocol/wire/client-messages.js'
 import type { Link, LinkMessage } from '../../protocol/dial/link.js'
 import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
-import { sessionError } from '../../base/errors.js'
+import { noPacketRight } from '../../base/failures.js'
 import type { Peer } from '../../protocol/sync/peer.js'
 import type { Extension } from '../../protocol/sync/extensions.js'
 import type { Session } from '../../protocol/sync/session.js'
@@ -80,7 +80,7 @@ export class LinkPort implements Extension {
     const isAnswer = reply?.question === null
     // Any client can cause a packet on `passingChannel`, and must not be able to end this link.
     if (!isAnswer && channel !== passingChannel && this.session?.permit?.canSend(channel) === false) {
-      throw sessionError('ERR_RIGHT', `${this.#host} sent a packet without the right to (authorize)`, 'the packet was dropped')
+      throw noPacketRight({ peer: this.#host })
     }
     // An answer confirms its question, and all packets before it.
     if (reply !== null) this.#confirmUpTo(this.sent.findIndex(({ pending }) => pending.frame.q === reply.answerTo))

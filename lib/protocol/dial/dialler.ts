@@ -10,7 +10,7 @@
  *
  * A mesh does not keep every host at a name that is "crowded" (`crowd.ts`).
  */
-import { GossipError } from '../../base/errors.js'
+import { unansweredDial } from '../../base/failures.js'
 import { Crowd } from './crowd.js'
 import type { Dial } from './dial.js'
 import type { Link, LinkEnd, PeerIdentity } from './link.js'
@@ -268,8 +268,7 @@ export class Dialler {
     for (const attempt of [...this.#attempts]) {
       if (now < attempt.timeoutAt) continue
       this.dial.request({ type: 'abortDial', attempt })
-      const message = `${attempt.uri} did not answer within ${this.dial.limits.dialMs} ms (dialMs); nothing was changed.`
-      this.failed(attempt, new GossipError('ERR_TIMEOUT', message), now)
+      this.failed(attempt, unansweredDial({ address: attempt.uri, ms: this.dial.limits.dialMs }), now)
     }
   }
 

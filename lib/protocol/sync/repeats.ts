@@ -6,7 +6,7 @@
  * these resends a change once or twice. A change that another peer delivered first is no repeat,
  * because a slow link may carry only such changes.
  */
-import { sessionError } from '../../base/errors.js'
+import { repeatedChanges } from '../../base/failures.js'
 import type { Replica } from '../replica/replica.js'
 
 /**
@@ -62,6 +62,6 @@ export class Repeats {
    */
   check(peer: string, changesIn: number): void {
     if (this.count <= this.replica.limits.repeatsMax + 2 * (changesIn - this.count) + this.#allowed) return
-    throw sessionError('ERR_REPEAT', `${peer} sent ${this.count} changes again, of ${changesIn}`, 'what is held is kept')
+    throw repeatedChanges({ peer, repeats: this.count, changes: changesIn })
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Validates single values of a frame: counts, strings and lists.
  */
-import { sessionError } from '../../base/errors.js'
+import { invalidFrame, noDecoder } from '../../base/failures.js'
 import { isObject } from '../../base/json.js'
 import { isCount, tokenBytesMax, uriBytesMax } from '../../base/limits.js'
 import type { Expire } from '../log/expire-time.js'
@@ -12,7 +12,12 @@ export type Fields = Record<string, unknown>
 
 /** @throws GossipError `ERR_FRAME` unless `isValid`. `what` names the field. */
 export function must(isValid: boolean, what: string): asserts isValid {
-  if (!isValid) throw sessionError('ERR_FRAME', `the peer sent an invalid ${what}`, 'the frame was discarded')
+  if (!isValid) throw invalidFrame({ what: `an invalid ${what}` })
+}
+
+/** @throws GossipError `ERR_FRAME` for bytes or text, which mean that the caller forgot the decoder. */
+export function mustBeDecoded(frame: unknown): void {
+  if (typeof frame === 'string' || ArrayBuffer.isView(frame)) throw noDecoder()
 }
 
 export function areSteps(q: unknown[]): q is number[] {

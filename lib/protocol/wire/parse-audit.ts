@@ -1,7 +1,7 @@
 /**
  * Validates audit messages.
  */
-import { sessionError } from '../../base/errors.js'
+import { overLimit } from '../../base/failures.js'
 import { isCount } from '../../base/limits.js'
 import type { Limits } from '../../base/limits.js'
 import { areDigits, depthOf } from '../../base/base64-digits.js'
@@ -35,7 +35,7 @@ export function parseAudit({ g, o, n, e, p, q, d, x, r, h }: Fields, { auditEntr
   const spans = e === undefined ? null : parseSpans(e)
   const entries = nodes.length + lists.length + wanted.length + (spans?.sums.size ?? 0)
   if (entries > auditEntriesMax) {
-    throw sessionError('ERR_SIZE', `an audit message held ${entries} entries, over auditEntriesMax ${auditEntriesMax}`)
+    throw overLimit({ what: `an audit with ${entries} entries`, limit: 'auditEntriesMax', max: auditEntriesMax })
   }
   return {
     type: 'audit',

@@ -1,7 +1,7 @@
 /**
  * Validates the messages that not every host supports: packets, links, members and proofs.
  */
-import { GossipError } from '../../base/errors.js'
+import { overLimit } from '../../base/failures.js'
 import { isNestedBeyond, type Json } from '../../base/json.js'
 import { codeDigits, isCount, keysMax, urisMax, type Limits } from '../../base/limits.js'
 import { isHost } from '../log/author.js'
@@ -17,7 +17,7 @@ export function parseNode(fields: Fields, limits: Limits): Parsed {
 /** Limits the depth, because the recipient may serialize the packet recursively. */
 function parsePacket({ m, q, r, e, ch }: Fields, { depthMax }: Limits): Parsed {
   if (isNestedBeyond(m, depthMax)) {
-    throw new GossipError('ERR_SIZE', `a packet was nested deeper than depthMax ${depthMax} levels; it was discarded.`)
+    throw overLimit({ what: 'a packet with too many levels', limit: 'depthMax', max: depthMax })
   }
   const [question, answerTo] = [isCount(q) ? q : null, isCount(r) ? r : null]
   const reply = question === null && answerTo === null ? null : { question, answerTo, failed: e === true }

@@ -1,9 +1,9 @@
 /**
  * Creates and tracks the open streams of a host's rooms, and passes the rooms' news to them.
  */
-import { GossipError, isGossipError } from '../../base/errors.js'
-import { isLost, isServerMissing } from '../../base/lost.js'
-import { warn } from '../../base/warn.js'
+import { isGossipError } from '../../base/errors.js'
+import { isLost, warnOfFailure } from '../../base/failure-warnings.js'
+import { tooManyStreams } from '../../base/failures.js'
 import { encoder } from '../../base/json.js'
 import type { Limits } from '../../base/limits.js'
 import { ignore } from '../../base/pull.js'
@@ -24,6 +24,13 @@ import { anyRoom, Watchers } from './watchers.js'
 
 const tokenDigits = 16
 
+/** The rooms that own the streams. `emitError` returns whether a listener got the error. */
+type Owner = { readonly host: string; readonly isClosed: boolean; emitError(error: unknown): boolean }
+
+function ownerOf({ given, report }: RoomContext): Owner {
+  return { host: given.host, isClosed: false, emitError: (error) => (report('error', error, null), true) }
+}
+
 export class Streams {
   /** The streams whose links have not ended. */
   readonly open = new Set<RoomsStream>()
@@ -37,10 +44,14 @@ export class Streams {
   readonly #context: StreamContext
   /** The streams that have a direction left. */
   #unfinished = 0
-  #hasWarned = false
   #onIdle: () => void = ignore
 
-  constructor(context: RoomContext, cache: RoomCache, private readonly limits: Limits) {
+  constructor(
+    context: RoomContext,
+    cache: RoomCache,
+    private readonly limits: Limits,
+    private readonly rooms: Owner = ownerOf(context)
+  ) {
     const { host, random } = context.given
     this.#context = {
       ...context,
@@ -62,9 +73,8 @@ export class Streams {
   /** @throws GossipError `ERR_PEERS` */
   create(options: LinkOptions, contact?: Contact): RoomsStream {
     const { open } = this
-    if (open.size >= this.#context.limits.streamsMax) {
-      throw new GossipError('ERR_PEERS', `${open.size} streams are open, which is the limit streamsMax; no stream was made.`)
-    }
+    const { streamsMax } = this.#context.limits
+    if (open.size >= streamsMax) throw tooManyStreams({ limit: `streamsMax (${streamsMax})` })
     const stream = new RoomsStream(this.#context, this.limits, options, {
       onEnd: (error) => this.#ended(stream, options, error),
       onDone: () => {
@@ -176,18 +186,18 @@ export class Streams {
     if (stream.link.wanting !== null) this.#wanting.delete(stream.link.wanting)
     try {
       if (onEnd !== undefined) onEnd(error)
-      else if (isGossipError(error) && !isLost(error)) this.#reportUnwatched(error)
+      else if (error !== null) this.#reportUnwatched(error)
     } catch (thrown) {
       this.#context.report('error', thrown, null)
     }
     if (stream.link.wanting !== null) this.reviewPeers()
   }
 
-  /** A missing server is no fault of the rooms, and an application may dial it again and again. So it brings one warning. */
-  #reportUnwatched(error: GossipError): void {
-    if (!isServerMissing(error)) return this.#context.report('error', error, null)
-    if (this.#hasWarned) return
-    this.#hasWarned = true
-    warn(`a stream of rooms failed: ${error.message} Pass onEnd to createStream, to hear of each failure.`)
+  /** The event `error` is not for a missing server or a lost connection, because those are no fault of the rooms. */
+  #reportUnwatched(error: Error): void {
+    const { rooms } = this
+    const isHeard = isGossipError(error) && !isLost(error) && rooms.emitError(error)
+    if (isHeard || rooms.isClosed) return
+    warnOfFailure(error, { host: rooms, subject: `a stream of "${rooms.host}" failed`, hint: 'pass onEnd to createStream' })
   }
 }

@@ -14,7 +14,7 @@ import type { Check } from './check.js'
 
 /** Errors that the network causes. The peer can also report them in its `bye`. */
 const networkCodes: readonly GossipErrorCode[] = ['ERR_RESET', 'ERR_CUT', 'ERR_TIMEOUT']
-const networkBye = /ended the session: (timeout|hello|reset|cut)\.$/
+const networkByes: readonly unknown[] = ['timeout', 'hello', 'reset', 'cut']
 
 /** Creates the check, which watches the network from now on. */
 export function sessions(network: Network): Check {
@@ -33,7 +33,7 @@ export function sessions(network: Network): Check {
 
 function isNetworkError(error: Error): boolean {
   if (!isGossipError(error)) return false
-  return networkCodes.includes(error.code) || (error.code === 'ERR_BYE' && networkBye.test(error.message))
+  return networkCodes.includes(error.code) || (error.code === 'ERR_BYE' && networkByes.includes(error.cause))
 }
 
 function unexpectedErrors({ name, errors }: SimHost): string[] {

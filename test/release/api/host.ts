@@ -131,7 +131,7 @@ export class Host {
     const tell = (error: unknown): void => {
       if (
         !['ERR_TIMEOUT', 'ERR_DISK'].includes((error as { code: string }).code) &&
-        !String(error).endsWith('ended the session: disk.')
+        (error as Error).cause !== 'disk'
       ) this.fault(`${name} tells an error: ${String(error)}`)
     }
     for (const store of this.stores) store.on('error', tell)

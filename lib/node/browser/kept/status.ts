@@ -2,6 +2,7 @@
  * Sums up the links and the journal of a kept node, for a user interface.
  */
 import { GossipError, shown, type SessionError } from '../../../base/errors.js'
+import { endedByPeer, stoppedAnswering } from '../../../base/failures.js'
 import type { Change } from '../../../protocol/log/change.js'
 import { isTransient } from '../../../protocol/log/transient.js'
 import { isDoubtful } from '../../../protocol/replica/acceptance.js'
@@ -56,7 +57,7 @@ export class NodeWatch {
       this.#linkError = null
     })
     node.on('backoff', (_, { error }) => {
-      this.#linkError = error ?? new GossipError('ERR_RESET', 'the peer ended the connection; it is dialled again.')
+      this.#linkError = error ?? endedByPeer({ peer: null })
       reviewSoon()
     })
   }
@@ -104,7 +105,7 @@ export class NodeWatch {
 
   #whyUnconnected(): SessionError | null {
     const isSilent = [...this.node.core.replica.sessions].some(({ peer }) => peer !== null)
-    return isSilent ? new GossipError('ERR_TIMEOUT', 'the peer has stopped answering; it is dialled again.') : this.#linkError
+    return isSilent ? stoppedAnswering({ peer: null }) : this.#linkError
   }
 }
 
