@@ -124,7 +124,7 @@ test('warns the process once when a node cannot join and backoff has no listener
   const error = await deaf.ready({ timeoutMs: 500 }).then(() => null, String)
   t.match(
     error ?? '',
-    /^GossipError: ERR_TIMEOUT: the node was not ready within 500 ms \(tcp:\S+ disconnected\); it goes on\. No link to tcp:\S+: ERR_KEY: /
+    /^GossipError: ERR_TIMEOUT: The node was not ready within 500 ms.* Peer "tcp:\S+" is not connected\. No link to tcp:\S+: ERR_KEY: /
   )
   await until('it has tried often', () => failures >= 5)
   t.deepEqual(warnings.map((text) => text.replace(/:\d+/, '').replace(/ asks.*/, '')), [

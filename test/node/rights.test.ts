@@ -99,7 +99,7 @@ test('names the peers that cannot confirm when settled times out', async (t) => 
   const [site] = await pairOf(t, { server: false })
   site.store.counter('_server/hits').increment()
   const error = await site.store.settled({ timeoutMs: 1 }).catch((error: unknown) => error)
-  t.match(String(error), /ERR_TIMEOUT.*may not read all names, and so cannot confirm: guest/)
+  t.match(String(error), /ERR_TIMEOUT.*"guest" cannot confirm.*read all names/)
 })
 
 test('sends the names of servers by WebSocket when authorize grants the right', async (t) => {

@@ -13,6 +13,7 @@ import { deletion } from './cases/deletion.js'
 import { expiry } from './cases/expiry.js'
 import { full } from './cases/full.js'
 import { present } from './cases/presence.js'
+import { ready } from './cases/ready.js'
 import { lists } from './cases/records.js'
 import { rights } from './cases/rights.js'
 import { settled } from './cases/settled.js'
@@ -23,7 +24,8 @@ import { World } from './world/world.js'
 
 export type { Sort }
 
-export const cases = [rights, coherent, settled, close, full, expiry, deletion, clocks, subscriptions, lists, present].flat()
+export const cases = [rights, coherent, ready, settled, close, full, expiry, deletion, clocks, subscriptions, lists, present]
+  .flat()
 
 /** Adds a test for each promise. `options` are those of tape, such as `slow`. */
 export function testPromises(sort: Sort, options: test.TestOptions = {}, played = cases): void {

@@ -107,7 +107,7 @@ test('names the missing peers in the timeout error', async (t) => {
   a.counter('calls').increment()
   const settled = a.settled({ timeoutMs: 500 }).then(() => 'settled', (error: Error) => error.message)
   clock.run(1_000)
-  t.match(await settled, /: 1 of all peers confirmed within 500 ms \(missing: c\); what was written stays written\./)
+  t.match(await settled, /1 of 2 peers .* 500 ms\. Peer "c" is not connected\. The write is kept/)
 })
 
 test("receives a peer's reply immediately when it is written in the turn of the acknowledgement", async (t) => {
@@ -144,7 +144,7 @@ test("waits only for the peers that are and stay connected when peers is 'connec
   const settled = a.settled({ peers: 'connected' })
   new FakePeer(a.createStream()).hello('later')
   t.equal(await msUntil(clock, settled, 100), 100)
-  t.match(String(await late), /\(missing: mute\)/)
+  t.match(String(await late), /ms\. Peer "mute" has not confirmed it yet\. The write/)
   mute.stop()
   t.ok(await msUntil(clock, settled, 100) < 100)
   t.deepEqual(await settled, ['b'])

@@ -21,7 +21,7 @@ export const full: Case[] = [{
     const [obstacles, refusals, missed] = [watchObstacles(store), watchRefusals(store), watchUndelivered(store)]
     post(store, 'posts/', 30)
     await world.run(minute)
-    t.ok((await world.wait(outcomeOf(store))).includes(`refuses changes: ${pub.host} as room`))
+    t.ok((await world.wait(outcomeOf(store))).includes(`"${pub.host}" refuses changes for lack of space`))
     t.deepEqual([obstacles, obstaclesOf(store), doubtsOf(store)], [['refused'], ['refused'], ['refused']])
     t.deepEqual([...refusals], ['room by peer'])
     t.equal(ann.stores.filter(({ coherent }) => !coherent).length, 1, 'other rooms go on')

@@ -14,7 +14,7 @@ export const rights: Case[] = [
       const [obstacles, refusals] = [watchObstacles(bob.store), watchRefusals(bob.store)]
       ann.store.counter('calls').increment(1)
       bob.store.counter('calls').increment(10)
-      t.ok((await world.wait(outcomeOf(bob.store))).includes(`refuses changes: ${pub.host} as right`))
+      t.ok((await world.wait(outcomeOf(bob.store))).includes(`"${pub.host}" refuses changes with the code "right"`))
       await world.run(minute)
       t.deepEqual(callsIn([ann.store, bob.store]), [1, 11])
       t.deepEqual([obstacles, obstaclesOf(bob.store), doubtsOf(bob.store)], [['refused'], ['refused'], ['refused']])

@@ -63,7 +63,7 @@ export const settled: Case[] = [{
     const [timed, endless] = [ann.store.settled({ timeoutMs: 100 }), ann.store.settled().catch(codeOf)]
     t.notOk(await world.isSettledIn(99, timed))
     const error = await world.wait(timed.catch((reason: unknown) => reason), 2)
-    t.deepEqual([codeOf(error), String(error).includes(`(missing: ${pub.host})`)], ['ERR_TIMEOUT', true])
+    t.deepEqual([codeOf(error), String(error).includes(`"${pub.host}" is not connected`)], ['ERR_TIMEOUT', true])
     await world.wait(ann.close())
     t.deepEqual([await world.wait(endless, 0), callsIn([ann.store])], ['ERR_CLOSED', [1]])
   }

@@ -1,0 +1,82 @@
+/**
+ * Says which peers hold up `settled` or `ready`, and what the user can do about each.
+ */
+import { shown } from '../../base/errors.js'
+import type { Obstacle } from '../../protocol/sync/obstacle.js'
+import type { Session } from '../../protocol/sync/session.js'
+import { doubtOf, type Coherence } from './coherence.js'
+
+/** One sentence about a peer, and a remedy that may serve several peers. */
+export type Holdup = { problem: string; remedy?: string | undefined }
+
+/** A message names at most this many peers. */
+const namedMax = 5
+
+/** What each obstacle says about a peer. */
+const obstacleTexts: Readonly<Record<Obstacle, string>> = {
+  sendOff: 'gets no writes, because the stream to it has `send: false`',
+  receiveOff: 'takes no writes, because its stream has `receive: false`',
+  unfollowed: 'does not follow this identity, so it takes none of its writes',
+  disk: "gets no new writes until this host's journal can be written again",
+  ahead: 'has writes of this host that the journal here lacks, as after a restore from a backup',
+  refused: 'refuses changes',
+  expired: 'drops writes as expired, so check the clocks at both ends',
+  forbidden: 'cannot confirm writes, because `authorize` does not let it read all names'
+}
+
+/** Explains an expected host that has no session. */
+export function absenceOf(host: string, coherence: Coherence): Holdup {
+  if (coherence.joining.has(host)) return { problem: `Peer ${shown(host)} is still connecting.` }
+  const problem = `Peer ${shown(host)} is not connected.`
+  if (!coherence.isExpectedByLabel(host)) return { problem }
+  const remedy = 'A peer stays expected after it has left if its stream had an `id` or a `host`. ' +
+    'Pass `expected: false` to createStream for peers that come and go, or call `forget` with the name of the peer.'
+  return { problem, remedy }
+}
+
+/** Explains a connected peer that is silent or has an obstacle; null if it may only be slow. */
+export function obstacleOf({ name, heartbeat, refusedByPeer, obstacles: { current } }: Session): Holdup | null {
+  if (current === 'refused') return refusalOf(`Peer ${shown(name)} ${obstacleTexts.refused}`, refusedByPeer)
+  if (current !== null) return { problem: `Peer ${shown(name)} ${obstacleTexts[current]}.` }
+  return heartbeat.silent ? silenceOf(name) : null
+}
+
+/** Explains a session that is not in sync. */
+export function lagOf(session: Session): Holdup {
+  const { name, peer, options: { id, host }, refusals, obstacles: { current } } = session
+  if (peer === null) {
+    const label = id ?? host
+    const problem = `Nothing has answered on ${label === null ? 'a stream' : `the stream ${shown(label)}`}.`
+    return { problem, remedy: 'Check that both directions are piped, with the same codec at both ends.' }
+  }
+  const why = doubtOf(session)
+  if (why === 'silent') return silenceOf(name)
+  // The other obstacles are choices of the user, and do not keep a session from getting in sync.
+  const obstacle = current === 'refused' || current === 'disk' ? obstacleOf(session) : null
+  if (obstacle !== null) return obstacle
+  if (why === 'refused') return refusalOf(`This host refuses changes of peer ${shown(name)}`, refusals.standing())
+  const state = why === 'differs' || why === 'unproven' ? 'may hold other data, which is being compared' : 'is still syncing'
+  return { problem: `Peer ${shown(name)} ${state}.` }
+}
+
+/** Joins holdups to sentences. Each remedy is given once. */
+export function textOf(holdups: readonly Holdup[]): string {
+  const problems = [...new Set(holdups.map(({ problem }) => problem))]
+  const rest = problems.length > namedMax ? [`See peers() for ${problems.length - namedMax} more.`] : []
+  const remedies = new Set(holdups.flatMap(({ remedy }) => remedy ?? []))
+  return [...problems.slice(0, namedMax), ...rest, ...remedies].join(' ')
+}
+
+export function slownessOf({ name }: Session): Holdup {
+  return { problem: `Peer ${shown(name)} has not confirmed it yet.` }
+}
+
+export function silenceOf(host: string): Holdup {
+  return { problem: `Peer ${shown(host)} has stopped answering.` }
+}
+
+function refusalOf(what: string, counts: ReadonlyMap<string, number>): Holdup {
+  // The code `room` means space, which a user of rooms would misread.
+  const reasons = [...counts.keys()].map((code) => (code === 'room' ? 'for lack of space' : `with the code ${shown(code)}`))
+  return { problem: `${what} ${reasons.join(' and ')}.`, remedy: 'See "Refusals" in docs/reference/errors.md.' }
+}
