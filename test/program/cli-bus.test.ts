@@ -74,11 +74,12 @@ test('names the hosts that did not acknowledge an event when --settle times out'
   t.equal(code, 1)
   t.match(
     err,
-    /not acknowledged by all hosts in time; the event was emitted: 0 of all peers confirmed within 100 ms \(missing: beta, gamma\)$/m
+    /not acknowledged by all hosts in time; the event was emitted: .* 100 ms\. Peer "beta" is not connected\. Peer "gamma" is not connected\.$/m
   )
   const { out } = await run(['emit', 'deploy', '--host', 'alpha', '--settle', '100ms', '--json'])
   const { settled, why } = JSON.parse(out) as { settled: boolean; why: string }
-  t.deepEqual([settled, why], [false, '0 of all peers confirmed within 100 ms (missing: beta, gamma)'])
+  t.equal(settled, false)
+  t.match(why, /^No peer confirmed .*"beta".*"gamma" is not connected\.$/)
 })
 
 test('refuses invalid, oversized and forbidden events with a reason that is safe for terminals', async (t) => {

@@ -134,7 +134,7 @@ export const clocks: Case[] = [{
     const pub = await world.pub()
     const ann = await world.member('ann', pub, { now: () => world.date() - 48 * hour })
     ann.store.counter('calls').increment(1, { expire: ann.store.now() + 5 * minute })
-    t.match(await world.wait(outcomeOf(ann.store)), /expired, so a clock is wrong/)
+    t.match(await world.wait(outcomeOf(ann.store)), /expired, so check the clocks/)
     await world.run(minute)
     t.deepEqual(obstaclesOf(ann.store), ['expired'])
     t.deepEqual(ann.store.explain('calls')[0]?.cells[0]?.pending, [{ host: pub.host, why: 'expired' }])
