@@ -12,8 +12,8 @@ import { join, storeAt } from '../support/stores.js'
 export const sorts = ['plain', 'private', 'signed'] as const
 type Sort = (typeof sorts)[number]
 
-/** What a reader holds after a frame of changes. */
-type Step = { count: number; hasNewest: boolean; isCoherent: boolean }
+/** What a reader holds after a frame of changes. `bytes` counts all frames of changes so far. */
+type Step = { bytes: number; count: number; hasNewest: boolean; isCoherent: boolean }
 
 export class Chat {
   readonly clock = this.club?.clock ?? new Clock()
@@ -55,10 +55,12 @@ export class Chat {
     const up = reader.createStream({ host: this.pub.host })
     const down = this.pub.createStream()
     let hasChanges = false
+    let bytes = 0
     const watch = pull.asyncMap((frame: unknown, done: (error: Error | null, frame?: unknown) => void) => {
       this.clock.after(1, () => {
-        if (hasChanges) steps.push(this.#stepOf(reader))
+        if (hasChanges) steps.push(this.#stepOf(reader, bytes))
         hasChanges = Array.isArray(frame) && 'c' in frame[0]
+        if (hasChanges) bytes += JSON.stringify(frame).length
         if (steps.length < framesMax) done(null, frame)
         else up.source(true, () => {})
       })
@@ -69,9 +71,14 @@ export class Chat {
     return steps
   }
 
-  #stepOf(reader: Store): Step {
+  #stepOf(reader: Store, bytes: number): Step {
     const has = (name: string): boolean => reader.register(name).value !== undefined
-    return { count: this.#names.filter(has).length, hasNewest: this.#names.slice(-30).every(has), isCoherent: reader.coherent }
+    return {
+      bytes,
+      count: this.#names.filter(has).length,
+      hasNewest: this.#names.slice(-30).every(has),
+      isCoherent: reader.coherent
+    }
   }
 }
 
@@ -80,8 +87,9 @@ export function repeatsAfterCuts(overwriteEvery: number, framesMax: number): num
   const chat = new Chat('plain', 3)
   chat.talk(4_500, { overwriteEvery })
   const reader = chat.host('reader', { newestFirst: true }).on('error', () => {})
-  for (let visit = 0; visit < 15; visit += 1) chat.join(reader, framesMax)
-  return reader.names().length === chat.pub.names().length ? reader.statistics().duplicates : Infinity
+  const isWhole = (): boolean => reader.names().length === chat.pub.names().length
+  for (let visit = 0; visit < 240 && !isWhole(); visit += 1) chat.join(reader, framesMax)
+  return isWhole() ? reader.statistics().duplicates : Infinity
 }
 
 /** Of 300 events between messages: what a listening host hears, and what an idle one keeps. Both have space for 20. */

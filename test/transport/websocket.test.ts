@@ -71,12 +71,12 @@ test('carries bytes and text both ways, and ends both directions together', asyn
   t.equal((await read(right)).end, true)
 })
 
-test('sends the chunks of one task as one message when they fit into 4 KiB, and none over 64 KiB', async (t) => {
+test('sends the chunks of one task as one message when they fit into 4 KiB, and splits a large first chunk', async (t) => {
   const cases: [chunks: number[], messages: number[]][] = [
     [[10, 0, 20, 30], [60]],
     [[4_000, 96, 1], [4_096, 1]],
     [[4_000, 97, 1], [4_000, 98]],
-    [[10, 65_537, 10], [10, 65_536, 1, 10]]
+    [[10, 16_385, 10], [10, 8_192, 8_192, 1, 10]]
   ]
   for (const [lengths, expected] of cases) {
     const { near, far } = await pair(t)
@@ -87,6 +87,17 @@ test('sends the chunks of one task as one message when they fit into 4 KiB, and 
     t.deepEqual(messages.map(({ length }) => length), expected)
     t.ok(Buffer.concat(messages).equals(Buffer.concat(chunks)))
   }
+})
+
+test('sends larger messages while the line keeps up, but none over 64 KiB', (t) => {
+  for (const [bufferedAmount, largest] of [[0, 65_536], [1, 8_192]] as const) {
+    const lengths: number[] = []
+    const send = ({ length }: Uint8Array): number => lengths.push(length)
+    const socket = { binaryType: '', readyState: 1, bufferedAmount, send, close() {}, addEventListener() {} }
+    pull(pull.values(Array<Uint8Array>(30).fill(new Uint8Array(100_000))), duplexOf(socket).sink)
+    t.deepEqual([lengths[0], Math.max(...lengths), lengths.reduce((sum, one) => sum + one)], [8_192, largest, 3_000_000])
+  }
+  t.end()
 })
 
 test('sends a last chunk when the connection is destroyed in the same task', async (t) => {

@@ -15,7 +15,7 @@ import type { Seq } from '../log/seq-set.js'
 
 export const newestFeature = 'newest'
 
-/** The first round takes one change for so many bytes of a frame: 128 by default, which mostly fit one frame. */
+/** The first round takes one change for so many of `batchBytes`: 128 changes by default. */
 const bytesPerChange = 512
 
 /** A round by author takes this share of the previous round's count from each author. */

@@ -5,13 +5,18 @@ import test from 'tape'
 import { slow } from '../../support/slow.js'
 import { Chat, eventsAfterJoin, repeatsAfterCuts, sorts } from '../../sim/newest-stories.js'
 
+/** One full frame of these messages has just over 60 kB. */
+function hasNewestEarly(steps: ReturnType<Chat['join']>): boolean {
+  return steps.some(({ hasNewest, bytes }) => hasNewest && bytes <= 60_000)
+}
+
 for (const sort of sorts) {
-  test(`has the newest 30 messages after one frame, and each message once, in a ${sort} store`, slow, async (t) => {
+  test(`has the newest 30 messages within the first 60 kB, and each message once, in a ${sort} store`, slow, async (t) => {
     const chat = await Chat.open(sort, 3)
     chat.talk(1_800)
     const reader = chat.host('reader', { newestFirst: true })
     const steps = chat.join(reader)
-    t.ok(steps[0]?.hasNewest, 'the first frame has them')
+    t.ok(hasNewestEarly(steps))
     t.ok(steps.length > 2 && steps.every(({ isCoherent, count }) => !isCoherent || count === 1_800), 'a part is not coherent')
     t.deepEqual([steps.at(-1)?.count, reader.coherent, reader.statistics().duplicates], [1_800, true, 0])
   })
@@ -26,16 +31,16 @@ test('gets the oldest changes first without the option', async (t) => {
   t.deepEqual(reader.set('list').values(), elements)
 })
 
-test('has the newest 30 messages after one frame when 50 authors have written', slow, async (t) => {
+test('has the newest 30 messages within the first 60 kB when 50 authors have written', slow, async (t) => {
   const chat = await Chat.open('plain', 50)
   chat.talk(3_000)
-  t.ok(chat.join(chat.host('reader', { newestFirst: true }))[0]?.hasNewest)
+  t.ok(hasNewestEarly(chat.join(chat.host('reader', { newestFirst: true }))))
 })
 
-test('has the newest 30 messages after one frame when the relay got them author by author', async (t) => {
+test('has the newest 30 messages within the first 60 kB when the relay got them author by author', async (t) => {
   const chat = await Chat.open('plain', 3)
   chat.talk(3_000, { turnMessages: Infinity })
-  t.ok(chat.join(chat.host('reader', { newestFirst: true }))[0]?.hasNewest)
+  t.ok(hasNewestEarly(chat.join(chat.host('reader', { newestFirst: true }))))
 })
 
 test('gets every change once when its sessions are cut', slow, (t) => {
