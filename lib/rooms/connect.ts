@@ -8,6 +8,7 @@ import { endedByPeer, stoppedAnswering, unansweredPing } from '../base/failures.
 import { isObject } from '../base/json.js'
 import type { Limits } from '../base/limits.js'
 import { checkOptions, span } from '../base/option-rules.js'
+import { afterPatience } from '../base/patience.js'
 import { Published } from '../base/published.js'
 import { alarmOf, type Alarm, type Time } from '../base/time.js'
 import { turnOf } from '../base/turns.js'
@@ -264,7 +265,7 @@ function areEqual(one: ConnectionStatus, other: ConnectionStatus): boolean {
 function probe(stream: RoomsStream, time: Time, { probeMs }: Limits): void {
   const { heardAt } = stream
   stream.ping()
-  time.after(probeMs, () => {
+  afterPatience(time, probeMs, () => {
     if (stream.heardAt > heardAt) return
     stream.source(unansweredPing({ ms: probeMs }), () => {})
   }, true)

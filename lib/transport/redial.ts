@@ -3,10 +3,14 @@
  * the link is lost. A `GossipNode` uses `protocol/dial` instead.
  */
 import { Backoff } from '../protocol/dial/backoff.js'
+import { withoutUserAndQuery } from '../base/address.js'
 import { GossipError } from '../base/errors.js'
+import { stalledSync } from '../base/failures.js'
 import type { Limits } from '../base/limits.js'
+import { afterPatience } from '../base/patience.js'
 import type { Duplex } from '../base/pull.js'
 import type { Time } from '../base/time.js'
+import { warn } from '../base/warn.js'
 import type { Connection } from './connection.js'
 import { pipeFrames } from '../protocol/wire/pipe.js'
 
@@ -61,7 +65,7 @@ export class Redial<Link extends DialledLink> {
     this.#cancelTimer()
     if (this.#attempt !== null) return
     const attempt = this.#attempt = new AbortController()
-    const cancelTimeout = time.after(dialMs, () => {
+    const cancelTimeout = afterPatience(time, dialMs, () => {
       attempt.abort(new GossipError('ERR_TIMEOUT', `nobody answered at ${uri} for ${dialMs} ms; it is dialled again.`))
     })
     let connection: Connection | undefined

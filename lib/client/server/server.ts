@@ -61,7 +61,8 @@ export class ClientServer implements GuestContext {
     this.sets = new SetWatchers(store)
     this.#rounds = new Rounds(core, [...this.#views.values(), this.sets], (guest, reason) => this.#end(guest, reason))
     this.#limits = new InboundLimits({ ...core.limits, inboundMax: core.limits.clientsMax })
-    this.#beatAlarm = alarmOf(core.time, () => this.#beat())
+    // The event loop first reads the sockets, whose messages may have arrived while the process was busy.
+    this.#beatAlarm = alarmOf(core.time, () => core.time.soon(() => this.#beat()))
     this.passing = new Passing(store, this.#visits, node)
   }
 

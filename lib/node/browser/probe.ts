@@ -2,6 +2,7 @@
  * Tests a page's link after a sleep or a change of network, which may have ended it without a word.
  */
 import { unansweredPing } from '../../base/failures.js'
+import { afterPatience } from '../../base/patience.js'
 import type { Time } from '../../base/time.js'
 import { probeMs } from '../../base/wake.js'
 import type { Session } from '../../protocol/sync/session.js'
@@ -11,7 +12,7 @@ export function probe(session: Session, time: Time): void {
   const { heartbeat, heartbeat: { heardAt } } = session
   heartbeat.ask(-Infinity)
   session.wake()
-  time.after(probeMs, () => {
+  afterPatience(time, probeMs, () => {
     if (session.state !== 'open' || heartbeat.heardAt > heardAt) return
     session.end(unansweredPing({ ms: probeMs }))
   }, true)

@@ -4,6 +4,7 @@
  * These dials cause no `backoff` or doubt: a member that does not answer is normal. `Unreachable`
  * gets their failures, and finds the members that run nevertheless.
  */
+import { afterPatience } from '../../base/patience.js'
 import type { Core } from '../../host/core/core.js'
 import type { DialInput } from '../../protocol/dial/actions.js'
 import type { Link } from '../../protocol/dial/link.js'
@@ -113,7 +114,7 @@ export class MeshDials {
       this.#neighbours.reviewSoon(time.now())
       this.#arm()
     }
-    const cancelTimeout = time.after(limits.dialMs, () => fail(`no answer within ${limits.dialMs} ms`), true)
+    const cancelTimeout = afterPatience(time, limits.dialMs, () => fail(`no answer within ${limits.dialMs} ms`), true)
     this.#running.set(host, () => fail('this host has closed'))
     // The policy also applies to the IP addresses of a name.
     const allowed = (resolvedUris: readonly string[]): string[] =>

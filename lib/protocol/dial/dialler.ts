@@ -11,6 +11,7 @@
  * A mesh does not keep every host at a name that is "crowded" (`crowd.ts`).
  */
 import { unansweredDial } from '../../base/failures.js'
+import { Patience } from '../../base/patience.js'
 import { Crowd } from './crowd.js'
 import type { Dial } from './dial.js'
 import type { Link, LinkEnd, PeerIdentity } from './link.js'
@@ -72,7 +73,7 @@ export class Dialler {
   /** When the next dial is due or times out. */
   get deadlineAt(): number {
     let at = Infinity
-    for (const attempt of this.#attempts) at = Math.min(at, attempt.timeoutAt)
+    for (const attempt of this.#attempts) at = Math.min(at, attempt.wait.checkAt)
     if (this.#attempts.size >= this.dial.limits.dialsMax) return at
     for (const target of this.targets.all) if (this.#needsDial(target)) at = Math.min(at, target.dialAt)
     return at
@@ -266,7 +267,8 @@ export class Dialler {
   /** Aborts the dials that have taken `dialMs`. */
   abortOverdue(now: number): void {
     for (const attempt of [...this.#attempts]) {
-      if (now < attempt.timeoutAt) continue
+      attempt.wait.advance(now)
+      if (!attempt.wait.isOver) continue
       this.dial.request({ type: 'abortDial', attempt })
       this.failed(attempt, unansweredDial({ address: attempt.uri, ms: this.dial.limits.dialMs }), now)
     }
@@ -283,7 +285,7 @@ export class Dialler {
       if (this.#attempts.size >= dialsMax) return
       const uri = target.nextAddress()
       if (uri === undefined) continue
-      const attempt = { target, uri, timeoutAt: now + dialMs }
+      const attempt = { target, uri, wait: new Patience(dialMs, now) }
       target.startAttempt(attempt, now)
       this.#attempts.add(attempt)
       this.dial.request({ type: 'dial', attempt })

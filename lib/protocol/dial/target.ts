@@ -4,12 +4,13 @@
  *
  * `connect(address)` creates a target without a host. The host is filled in when one answers.
  */
+import type { Patience } from '../../base/patience.js'
 import { isGossipError } from '../../base/errors.js'
 import type { Backoff } from './backoff.js'
 import type { Link } from './link.js'
 
 /** A dial in progress. */
-export type DialAttempt = { target: Target; uri: string; timeoutAt: number }
+export type DialAttempt = { target: Target; uri: string; wait: Patience }
 
 /** A link that lasted this long, or that was closed without an error, shows that its host works. */
 const workedMs = 1_000

@@ -23,14 +23,14 @@ export function endWaits(session: Session, now: number): void {
 
 /** Returns the error that ends a session now; null if it may go on. */
 export function timeoutOf(session: Session, now: number): GossipError | null {
-  const { name, handshake, heartbeat: { helloAt, aliveAt }, replica: { limits: { helloMs, timeoutMs } } } = session
-  if (now >= helloAt) {
+  const { name, handshake, heartbeat: { helloWait, aliveAt, timeoutAt }, replica: { limits: { helloMs, timeoutMs } } } = session
+  if (helloWait?.isOver === true) {
     const problem = handshake?.theirs == null
       ? `sent no hello for ${helloMs} ms, so it may use another codec`
       : `did not prove that it knows the key for ${helloMs} ms`
     return sessionError('ERR_HELLO', `the peer ${problem}`)
   }
-  if (now < aliveAt + timeoutMs) return null
+  if (now < timeoutAt) return null
   return sessionError(
     'ERR_TIMEOUT',
     `nothing was heard from ${name} for ${Math.round(now - aliveAt)} ms (timeoutMs ${timeoutMs})`

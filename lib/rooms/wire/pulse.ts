@@ -20,10 +20,12 @@ type Relying = { standAlone(): void }
 
 export class Pulse {
   isSilent = false
+  /** When the stream was last found silent. */
+  noticedAt = -Infinity
   readonly #sessions = new Set<Relying>()
 
   /**
-   * @param heardAt when the stream's last frame arrived
+   * @param heardAt when the stream's last sign of life arrived
    * @param onChange is called when `isSilent` has changed
    */
   constructor(readonly pingMs: number, public heardAt: number, private readonly onChange: () => void) {}
@@ -55,7 +57,7 @@ export class Pulse {
     this.#sessions.delete(session)
   }
 
-  /** Notes a frame. A process that was paused has not noticed the silence before it. */
+  /** Notes a sign of life. A process that was paused has not noticed the silence before it. */
   hear(now: number): void {
     this.check(now)
     this.heardAt = now
@@ -67,6 +69,7 @@ export class Pulse {
   check(now: number): void {
     if (this.isSilent || now < this.silentAt) return
     this.isSilent = true
+    this.noticedAt = now
     for (const session of this.#sessions) session.standAlone()
     this.onChange()
   }

@@ -160,7 +160,9 @@ test('reads pending frames before it checks timeouts when the process was paused
     t.ok(store.coherent)
   }
   time.halt(61_000, () => {})
-  t.deepEqual(told, ['incoherent', 'ERR_TIMEOUT'], 'who said nothing meanwhile is given up')
+  t.deepEqual([told, store.doubts().map(({ why }) => why)], [['incoherent'], ['silent']], 'a peer that said nothing is silent')
+  clock.run(5_000)
+  t.deepEqual(told, ['incoherent', 'ERR_TIMEOUT'], 'and is given up unless it answers the next ping')
   t.end()
 })
 

@@ -108,6 +108,7 @@ edge('dialMs', 'a dial may take so long; then it is given up', (t) => {
   const node = new Recorded('b', { dialMs: 1_000 })
   node.dial.connect(['m:1'], 0)
   node.done()
+  while (node.dial.deadlineAt < 999) node.dial.tick(node.dial.deadlineAt)
   node.dial.tick(999)
   t.deepEqual([node.done(), node.dial.deadlineAt], [[], 1_000])
   node.dial.tick(1_000)
