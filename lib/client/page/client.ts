@@ -137,7 +137,7 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
       { connect: canDial ? connect : undefined, Socket, keep: canKeep(scope) ? keep : undefined, scope, time },
       {
         refused: (write, code) => this.reportRefusal(write, code),
-        unsure: (writes) => this.emit('unsure', writes),
+        unsure: (writes) => this.onUnsure(writes),
         backoff: (address, backoff) => this.emit('backoff', address, backoff),
         error: (error) => this.reportError(error),
         call: (listener) => this.call(listener),
@@ -312,6 +312,14 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
       this.review()
     }
     return (this.closing ??= isDone() ? end() : this.wait('closed', { timeoutMs: closeMs }, isDone).then(end, end))
+  }
+
+  private onUnsure(writes: Write[]): void {
+    if (this.closing === undefined || this.hasListeners('unsure')) this.emit('unsure', writes)
+    else
+      warn(
+        'the client has closed before the server confirmed its latest writes, so they may be lost. Await settled() before close(), or pass the option keep.'
+      )
   }
 
   /** Returns the handle on a name. `empty` is its value without a row. */

@@ -241,7 +241,7 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
       notify: (event, ...args) => listeners[event]?.(...args),
       acknowledge: ({ peer }) => stream.emit('acknowledge', peer?.host ?? ''),
       emitError: (error) => stream.emitError(error),
-      hasListeners: (event) => event === 'error' && stream.hasListeners(event),
+      hasListeners: (event) => (event === 'error' || event === 'undelivered') && stream.hasListeners(event),
       close: () => this.finish()
     }
   }

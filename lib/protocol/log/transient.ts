@@ -13,3 +13,7 @@ export const transientSuffix = '~transient'
 export function isTransient({ name, expire }: Change): boolean {
   return momentOf(expire) < Infinity && name.text.endsWith(transientSuffix)
 }
+
+export function isLasting(change: Change): boolean {
+  return !isTransient(change)
+}

@@ -3,8 +3,7 @@
  */
 import { GossipError, shown, type SessionError } from '../../../base/errors.js'
 import { endedByPeer, stoppedAnswering } from '../../../base/failures.js'
-import type { Change } from '../../../protocol/log/change.js'
-import { isTransient } from '../../../protocol/log/transient.js'
+import { isLasting } from '../../../protocol/log/transient.js'
 import { isDoubtful } from '../../../protocol/replica/acceptance.js'
 import { holds, lastWrites, type Writes } from '../../../protocol/sync/holding.js'
 import type { Obstacle } from '../../../protocol/sync/obstacle.js'
@@ -107,10 +106,6 @@ export class NodeWatch {
     const isSilent = [...this.node.core.replica.sessions].some(({ peer }) => peer !== null)
     return isSilent ? stoppedAnswering({ peer: null }) : this.#linkError
   }
-}
-
-function isLasting(change: Change): boolean {
-  return !isTransient(change)
 }
 
 /** Whether a peer has the writes; null if none has sent its version vector yet. */
