@@ -86,6 +86,8 @@ export class RoomsConnection {
   private readonly progress = new JoinProgress()
   /** The names of the rooms that were pending at the last review. */
   private pending = new Set<string>()
+  /** The streams that have brought a room in sync, or have carried a change. */
+  private readonly advanced = new WeakSet<RoomsStream>()
   private reviews = 0
   private delayMs = reviewMs
   private isClosed = false
@@ -198,7 +200,8 @@ export class RoomsConnection {
     const isLost = (): boolean => time.now() >= stream.link.pulse.silentAt
     stream.watch(() => this.reviewSoon())
     for (const listener of this.streamListeners) listener(stream)
-    return { stream, isLost, probe: () => probe(stream, time, limits), end: () => stream.close() }
+    const hasAdvanced = (): boolean | null => (stream.isGreeted ? this.advanced.has(stream) : null)
+    return { stream, isLost, hasAdvanced, probe: () => probe(stream, time, limits), end: () => stream.close() }
   }
 
   private onFailure(failures: number, error: Error | null): void {
@@ -225,23 +228,30 @@ export class RoomsConnection {
   private examine(stream: RoomsStream): ConnectionStatus {
     const { wanting, pulse } = stream.link
     const pending = stream.pending()
+    if (!this.advanced.has(stream) && this.hasAdvanced(stream, pending)) this.advanced.add(stream)
     this.pending = new Set(pending.map(({ name }) => name))
     this.delayMs = Math.max(reviewMs, pending.length / roomsPerMs)
     this.alarm(pulse.silentAt)
     const state = {
       connected: true,
       synced: stream.isSynced && pending.length === 0,
-      error: wanting && obstacleOf(pending, wanting)
+      error: (wanting && obstacleOf(pending, wanting)) ?? this.redial.stall
     }
     const progress = wanting === null ? undefined : this.progress.review(wanting, pending, this.rooms.time.now())
     return progress === undefined ? state : { ...state, progress }
   }
 
+  /** Whether a stream is in sync, has carried a change, or has finished a room since the last review. */
+  private hasAdvanced(stream: RoomsStream, pending: readonly PendingRoom[]): boolean {
+    return stream.isSynced || pending.length < this.pending.size ||
+      pending.some(({ name }) => stream.link.wanting?.sessionOf(name)?.hasAdvanced === true)
+  }
+
   /** Why there is no working stream; null during the first dial. */
   private failure(): SessionError | null {
-    const { link, lastError, hasFailed, uri } = this.redial
-    if (link?.stream.isGreeted === true) return stoppedAnswering({ peer: uri })
-    if (lastError !== null || !hasFailed) return lastError
+    const { link, lastError, hasFailed, uri, stall } = this.redial
+    if (link?.stream.isGreeted === true) return stall ?? stoppedAnswering({ peer: uri })
+    if (lastError !== null || !hasFailed) return lastError ?? stall
     return endedByPeer({ peer: uri })
   }
 

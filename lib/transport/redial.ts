@@ -14,6 +14,9 @@ import { warn } from '../base/warn.js'
 import type { Connection } from './connection.js'
 import { pipeFrames } from '../protocol/wire/pipe.js'
 
+/** A sync is stalled after this many links in a row have ended without progress. */
+const fruitlessMax = 2
+
 /** Dials an address. Rejects if the dial fails, or when `signal` is aborted. */
 export type Dial = (uri: string, signal: AbortSignal) => Promise<Connection>
 
@@ -22,6 +25,8 @@ export type DialledLink = {
   readonly stream: Duplex<unknown, unknown>
   /** Whether the peer is silent, so that a new link may be better. */
   isLost(): boolean
+  /** Whether the link has got in sync, or has carried a change; null before the peer has greeted. */
+  hasAdvanced(): boolean | null
   /** Checks the timeouts now. Then tests a link that is not lost, and ends it if it is dead. */
   probe(): void
   /** Ends the link without an error. */
@@ -54,9 +59,19 @@ export class Redial<Link extends DialledLink> {
   /** The dial in progress. */
   #attempt: AbortController | null = null
   #isStopped = false
+  /** How many links in a row have ended without progress. */
+  #fruitless = 0
+  #hasWarned = false
 
   constructor(readonly uri: string, private readonly owner: RedialOwner<Link>) {
     this.#backoff = new Backoff(owner.limits, owner.random ?? Math.random)
+  }
+
+  /** Why the sync does not advance, although the peer can be reached; null unless it is stalled. */
+  get stall(): GossipError | null {
+    return this.#fruitless < fruitlessMax || this.link?.hasAdvanced() === true
+      ? null
+      : stalledSync({ peer: withoutUserAndQuery(this.uri) })
   }
 
   /** Dials, unless a dial is in progress. A successful dial replaces a silent link. */
@@ -102,9 +117,11 @@ export class Redial<Link extends DialledLink> {
   #open(connection: Connection): void {
     const { owner, owner: { time, limits }, link: before } = this
     if (this.#isStopped) return connection.destroy()
-    const stableAt = time.now() + limits.stableMs
-    const link = this.link = owner.open((error) => {
-      if (time.now() >= stableAt) this.#backoff.reset()
+    const openedAt = time.now()
+    const link: Link = this.link = owner.open((error) => {
+      const lastedMs = time.now() - openedAt
+      if (lastedMs >= limits.stableMs) this.#backoff.reset()
+      this.#countProgress(link, lastedMs)
       if (this.link !== link) return
       this.link = null
       if (this.#attempt === null) this.#backOff(error)
@@ -112,6 +129,17 @@ export class Redial<Link extends DialledLink> {
     before?.end()
     this.#checkAfter(limits.pingMs)
     pipeFrames(link.stream, connection, limits)
+  }
+
+  /** Counts a link that has ended. A short one says nothing about the line, because the peer may have refused it. */
+  #countProgress(link: Link, lastedMs: number): void {
+    const hasAdvanced = link.hasAdvanced()
+    if (hasAdvanced === true) this.#fruitless = 0
+    else if (hasAdvanced === false && lastedMs >= this.owner.limits.pingMs) this.#fruitless += 1
+    const { stall } = this
+    if (stall === null || this.#hasWarned || this.#isStopped) return
+    this.#hasWarned = true
+    warn(stall.message)
   }
 
   #backOff(error: Error | null): void {

@@ -6,6 +6,8 @@ export class Counts {
   changesOut = 0
   framesIn = 0
   framesOut = 0
+  /** Received acknowledgements of changes. The peer's first version vector is none. */
+  acksIn = 0
   /** Received changes that this host already held. */
   duplicates = 0
   /** Received messages of a type that this session does not support. */
@@ -25,6 +27,10 @@ export class Counts {
 
   addChangesOut(count: number): void {
     this.changesOut += count
+  }
+
+  addAckIn(): void {
+    this.acksIn += 1
   }
 
   addDuplicate(): void {

@@ -19,7 +19,7 @@ export type NodeStatus = {
   readonly synced: boolean
   /** Whether a peer has confirmed all writes of this device, apart from presence. */
   readonly saved: boolean
-  /** Why this tab has no node, why the node cannot store or connect, or why changes do not pass. */
+  /** Why this tab has no node, why the node cannot store or connect, or why changes do not pass, as on a line that is too slow. */
   readonly error: SessionError | null
   /** Only while a journal of `openJournal` is converted: how many of its entries are done. */
   readonly converting?: { readonly done: number; readonly total: number }
@@ -71,7 +71,7 @@ export class NodeWatch {
       connected,
       synced: connected && core.coherent,
       saved: loss === null && (isHeld(writes, links) ?? this.receipt.covers(writes)),
-      error: core.replica.writer?.failure ?? loss ?? (connected ? hindranceOf(links) : this.#whyUnconnected())
+      error: core.replica.writer?.failure ?? loss ?? (connected ? hindranceOf(links) ?? this.node.stall : this.#whyUnconnected())
     }
   }
 
@@ -103,8 +103,9 @@ export class NodeWatch {
   }
 
   #whyUnconnected(): SessionError | null {
-    const isSilent = [...this.node.core.replica.sessions].some(({ peer }) => peer !== null)
-    return isSilent ? stoppedAnswering({ peer: null }) : this.#linkError
+    const { stall, core } = this.node
+    const isSilent = [...core.replica.sessions].some(({ peer }) => peer !== null)
+    return isSilent ? stall ?? stoppedAnswering({ peer: null }) : this.#linkError ?? stall
   }
 }
 
