@@ -1,6 +1,7 @@
 /**
  * Tests the handles, presence and calls of a client, in virtual time.
  */
+import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
@@ -271,7 +272,7 @@ test('shows who is here without the fields that are undefined, and writes an arr
   t.deepEqual(room.value.map(([, who]) => JSON.stringify(who)).sort(), ['{"tags":["a"]}', '{"user":{"name":"Ann"}}'])
 })
 
-test('loads 13 kB, and nothing of the store', async (t) => {
+test('loads no more than the manual says, and nothing of the store', async (t) => {
   const { outputFiles: [bundle], metafile } = await build({
     entryPoints: ['lib/client/index.ts'],
     absWorkingDir: fileURLToPath(new URL('../..', import.meta.url)),
@@ -283,7 +284,8 @@ test('loads 13 kB, and nothing of the store', async (t) => {
     metafile: true
   })
   const bytes = gzipSync(bundle?.contents ?? '', { level: 9 }).length
-  t.ok(Math.round(bytes / 1_000) <= 13, `${bytes} bytes`)
+  const manual = readFileSync(new URL('../../docs/reference/bundle-size.md', import.meta.url), 'utf8')
+  t.ok(Math.round(bytes / 1_000) <= Number(/^\| `createClient` \| (\d+)/m.exec(manual)?.[1]), `${bytes} bytes`)
   t.deepEqual(Object.keys(metafile.inputs).filter((path) => !/^lib\/(client|base)\/|\/client-messages\.ts$/.test(path)), [])
 })
 
