@@ -1,6 +1,6 @@
 /**
- * Builds the package when npm calls the script `prepare`: for `npm pack`, and for an install from git
- * or from a folder. It skips the build in two cases, and builds whenever it cannot tell.
+ * Builds the package when npm calls the script `prepare`: for an install from git or from a
+ * folder. It skips the build in two cases, and builds whenever it cannot tell.
  *
  * - `npm ci` in a clone needs no build, because the tests and `npm start` compile what they use.
  * - An install from git calls `prepare` twice in one temporary clone. The second call has nothing to do.

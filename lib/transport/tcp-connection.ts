@@ -1,0 +1,75 @@
+/**
+ * Defines the connections of `createServer` and `connect`. They are pull-streams, and also streams
+ * of Node, because programs written for pull-net often wrap them with `toPull.duplex`.
+ */
+import { Duplex } from 'node:stream'
+import type { Abort, SourceCallback } from '../base/pull.js'
+import type { Connection } from './connection.js'
+
+/** A call of `write` or `end` that waits for the sink's next read. */
+type Write = { end: Abort; bytes?: Uint8Array; done: () => void }
+
+/** A program uses `source` and `sink`, or the methods of Node, but not both. */
+export class TcpConnection extends Duplex implements Connection {
+  readonly source: Connection['source']
+  readonly sink: Connection['sink']
+  readonly #inner: Connection
+  #read: SourceCallback<Uint8Array> | null = null
+  #write: Write | null = null
+  #isSunk = false
+
+  constructor(inner: Connection) {
+    super()
+    this.#inner = inner
+    this.source = inner.source
+    this.sink = inner.sink
+    // Users spread and destructure connections, so these are own properties.
+    this.destroy = this.destroy.bind(this)
+    for (const name of ['remoteAddress', 'remotePort', 'remoteFamily'] as const) {
+      const set = (value: unknown): void => void Reflect.set(inner, name, value)
+      Object.defineProperty(this, name, { enumerable: true, configurable: true, get: () => inner[name], set })
+    }
+    // Without a listener, `destroy(error)` would be an uncaught exception.
+    this.on('error', () => {})
+  }
+
+  override _read(): void {
+    this.#inner.source(null, (end, bytes) => (end instanceof Error ? this.destroy(end) : this.push(end ? null : bytes)))
+  }
+
+  override _write(bytes: Uint8Array, _encoding: string, done: () => void): void {
+    this.#offer({ end: null, bytes, done })
+  }
+
+  override _final(done: () => void): void {
+    this.#offer({ end: true, done })
+  }
+
+  override _destroy(error: Error | null, done: (error: Error | null) => void): void {
+    // After a clean end the connection closes by itself, once its last bytes are sent.
+    if (!this.readableEnded || !this.writableFinished) this.#inner.destroy(error ?? undefined)
+    done(error)
+  }
+
+  #offer(write: Write): void {
+    this.#write = write
+    if (this.#isSunk) return this.#handOver()
+    this.#isSunk = true
+    this.#inner.sink((abort, cb) => {
+      if (!abort) {
+        this.#read = cb
+        return this.#handOver()
+      }
+      this.destroy(abort === true ? undefined : abort)
+      cb(abort)
+    })
+  }
+
+  #handOver(): void {
+    const [read, write] = [this.#read, this.#write]
+    if (read === null || write === null) return
+    this.#read = this.#write = null
+    read(write.end, write.bytes)
+    write.done()
+  }
+}
