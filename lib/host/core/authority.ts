@@ -1,7 +1,7 @@
 /**
  * Calls the user's `authorize`, and turns its result into a peer's permissions.
  */
-import { sessionError, untold } from '../../base/errors.js'
+import { noRights } from '../../base/failures.js'
 import type { KeyCheck } from '../../protocol/sync/access.js'
 import { Permit } from '../../protocol/sync/access.js'
 import type { Rights } from '../../protocol/sync/access.js'
@@ -62,7 +62,7 @@ export function authorityOf(authorize: Authorize, emitError: (error: unknown) =>
       }
     }
     const given = ask(() => checked(authorize({ host, life, id: stream.id, proven: stream.host !== null })))
-    if (given === false) throw sessionError('ERR_RIGHT', `${host} is allowed nothing here (authorize)`, untold)
+    if (given === false) throw noRights({ peer: host })
     if (given === true && !isPublic) return null
     const guarded = <What, Right>(one: Right | ((what: What) => boolean)): Right | ((what: What) => boolean) =>
       typeof one === 'function' ? (what) => ask(() => (one as (what: What) => boolean).call(given, what) === true) : one
