@@ -70,6 +70,11 @@ export class SeqSet {
     return this.dots.at(-1) ?? this.have
   }
 
+  /** Whether every seq that has arrived is in the prefix, so that none can have been forgotten. */
+  get isWhole(): boolean {
+    return this.dots === none && this.have >= this.seen
+  }
+
   /** Forgets all held seqs, but keeps `seen`. */
   forget(): void {
     this.have = 0

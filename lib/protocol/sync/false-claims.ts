@@ -5,6 +5,7 @@ import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Replica } from '../replica/replica.js'
+import { renewProof } from './forgotten-ranges.js'
 
 export class FalseClaims {
   /** How often a new change arrived although a peer had claimed that this host holds it. */
@@ -45,17 +46,19 @@ export class FalseClaims {
 
   /**
    * Forgets what this host and its peers are said to hold of an author, after a false claim. This
-   * host's vector keeps only `seq`, the change that showed the claim to be false.
+   * host's vector keeps only `seq`, the change that showed the claim to be false. recheck.ts
+   * brings the entries back.
    */
   private withdraw(author: Author, seq: Seq): void {
     const { replica } = this
     this.misled += 1
     author.held.forget()
     replica.note(author, seq)
-    for (const { peer, sender } of replica.sessions) {
+    for (const session of replica.sessions) {
       // Held-back changes wait for a vector entry that is forgotten now, so send them.
-      sender.backlog.release()
-      peer?.forget(author)
+      session.sender.backlog.release()
+      session.peer?.forget(author)
+      if (author.host === replica.own.host) renewProof(session)
     }
   }
 }

@@ -15,6 +15,14 @@ export function beginProof({ peer, sends, sender }: Session): void {
   else peer.setProof('given')
 }
 
+/** Call it when this host's vector has forgotten some of its own writes, after a false claim. */
+export function renewProof(session: Session): void {
+  if (!session.serving) return
+  session.peer?.setProof('due')
+  session.sender.ackSender.question.forgetFirst()
+  beginProof(session)
+}
+
 /** Call it when the peer has reported all refusals of the changes before the ping `echoedTo`. */
 export function reviewProof({ peer, serving, sender, refusedByPeer }: Session, echoedTo: number): void {
   if (peer === null || !serving) return

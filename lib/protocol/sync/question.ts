@@ -9,6 +9,18 @@ export class Question {
   #pingAt = 0
   /** Likewise for the first question, which follows the catch-up. */
   #firstPingAt = Infinity
+  /** What this host had claimed when the last question was built. */
+  #queuedMoves = 0
+  /** The oldest question whose answer was not taken yet; null if there is none. */
+  #open: { pingAt: number; moves: number } | null = null
+
+  /** @param claimedMoves returns `log.moves` at this host's last claim */
+  constructor(private readonly claimedMoves: () => number) {}
+
+  /** Whether a question is still to be sent, or to be answered. */
+  get isOpen(): boolean {
+    return this.#state !== 'sent' || this.#open !== null
+  }
 
   /** Whether a caller waits, and the question is not built yet. */
   get isWanted(): boolean {
@@ -21,11 +33,13 @@ export class Question {
 
   queue(): void {
     this.#state = 'queued'
+    this.#queuedMoves = this.claimedMoves()
   }
 
   /** Notes that the question has left. A caller that came meanwhile needs another question. */
   send(pingAt: number): void {
     this.#firstPingAt = Math.min(this.#firstPingAt, pingAt)
+    this.#open ??= { pingAt, moves: this.#queuedMoves }
     if (this.isWanted) return
     this.#state = 'sent'
     this.#pingAt = pingAt
@@ -34,6 +48,19 @@ export class Question {
   /** Whether a claim that came after this echo answers the last question that was wanted. */
   isAnsweredBy(echoedTo: number): boolean {
     return this.#state === 'sent' && echoedTo >= this.#pingAt
+  }
+
+  /** If this echo answers a question, returns `log.moves` at the claim before it, but only once. */
+  takeAnswer(echoedTo: number): number | null {
+    const open = this.#open
+    if (open === null || echoedTo < open.pingAt) return null
+    this.#open = null
+    return open.moves
+  }
+
+  /** Lets the next question count as the first. */
+  forgetFirst(): void {
+    this.#firstPingAt = Infinity
   }
 
   isFirstAnsweredBy(echoedTo: number): boolean {

@@ -116,10 +116,13 @@ async function isConfirmedAfterLongRefusal(): Promise<boolean> {
 
 test('confirms a write that was refused for long when the peer has forgotten its author meanwhile', async (t) => {
   t.ok(await isConfirmedAfterLongRefusal())
-  const undo = plant([replace("how a peer's entry outlasts its author", () =>
-    function(author) {
-      this.forget(author)
-    })])
+  const undo = plant([
+    replace("how a peer's entry outlasts its author", () =>
+      function(author) {
+        this.forget(author)
+      }),
+    replace('what an answer without all acknowledgements leads to', () => () => {})
+  ])
   t.notOk(await isConfirmedAfterLongRefusal().finally(undo), 'detects a peer that forgets the entry')
 })
 

@@ -1,6 +1,7 @@
 /**
  * Plants bugs that confirm an unsent write. confirmations.ts finds them.
  */
+import { SeqSet } from '../../../lib/protocol/log/seq-set.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 
@@ -17,5 +18,30 @@ export const confirmationMutations: readonly Mutation[] = [
     name: 'the highest ranges always stand for the forgotten ones',
     seed: 45,
     patches: [replace('which seqs a peer must acknowledge', () => (author) => author.held)]
+  }
+]
+
+/** crossed-claims.ts finds these. */
+export const crossedClaimMutations: readonly Mutation[] = [
+  {
+    name: 'a lost acknowledgement is never asked for again',
+    seed: 2,
+    patches: [replace('what an answer without all acknowledgements leads to', () => () => {})]
+  },
+  {
+    name: 'an answer acknowledges later writes too',
+    patches: [replace('what an answer without all acknowledgements leads to', () =>
+      function(peer) {
+        const { log } = this['session'].replica
+        for (const author of log.everyAuthor()) peer.held(author)?.raise(author.highest)
+      })]
+  },
+  {
+    name: 'a write that a later one has replaced needs no acknowledgement',
+    patches: [replace('which seqs a peer must acknowledge', () => (author) => {
+      const live = new SeqSet()
+      author.show(live, Infinity)
+      return live
+    })]
   }
 ]

@@ -1,0 +1,86 @@
+/**
+ * Repeats the exchange about an author whose changes a peer has left unacknowledged without a reason.
+ *
+ * A vector entry is sent only when it changes. After a false claim, a host forgets an author's
+ * entries: its own, and those of its peers (false-claims.ts). An acknowledgement that was still due
+ * would then never come. So this host does for that author what a new session would do: it sends
+ * what is unacknowledged, claims again, and asks for the peer's entry.
+ *
+ * It acts only on the answer to a question (question.ts), because no acknowledgement is in transit
+ * then. It confirms nothing itself: only the peer's vector does.
+ */
+import type { Author } from '../log/author.js'
+import type { Peer } from './peer.js'
+import type { Session } from './session.js'
+
+/** How often one state of an author is exchanged again. More would count as abuse (repeats.ts). */
+const triesMax = 2
+
+export class Recheck {
+  /** The authors whose `movedAt` is at most this value were checked. */
+  #checkedMoves = 0
+  /** The authors that were exchanged again at the last answer, with their tries; null if none. */
+  #tries: Map<Author, number> | null = null
+  /** The timestamp of this host's last ping, and `log.moves`, when `look` last looked. */
+  #lookedAt = 0
+  #lookedMoves = 0
+
+  constructor(private readonly session: Session) {}
+
+  /** Call at each ping. Asks a question if an acknowledgement is overdue, although no caller waits. */
+  look(peer: Peer): void {
+    const { session, session: { heartbeat, sender, replica: { log, limits } } } = this
+    if (heartbeat.echoedTo < this.#lookedAt + limits.pingMs) return
+    // A peer that sends no changes answers no question, but has sent its vector by now.
+    if (!session.receives) this.answered(peer, this.#lookedAt)
+    const isOverdue = sender.isServed && !this.#isHindered && this.#unacknowledged(peer, this.#lookedMoves).length > 0
+    this.#lookedAt = heartbeat.sentAt
+    this.#lookedMoves = log.moves
+    if (isOverdue && !sender.ackSender.question.isOpen) sender.requestAck()
+  }
+
+  /** Call when the peer has acknowledged all that it got before the ping `echoedTo`. */
+  answered(peer: Peer, echoedTo: number): void {
+    const { refusals, sender } = this.session
+    const moves = sender.ackSender.question.takeAnswer(echoedTo)
+    if (moves === null || this.#isHindered) return
+    const before = this.#tries
+    const again = [...before ?? []].flatMap(([author, tries]) => (tries < triesMax && peer.lagOf(author) > 0 ? [author] : []))
+    const authors = [...this.#unacknowledged(peer, moves), ...again]
+    this.#checkedMoves = moves
+    this.#tries = null
+    if (authors.length === 0) return
+    this.#tries = new Map(authors.map((author) => [author, (before?.get(author) ?? 0) + 1]))
+    refusals.askFor(authors.map(({ id }) => id))
+    for (const author of this.#tries.keys()) this.#sendAgain(author, peer)
+    sender.requestAck()
+  }
+
+  /** The claim must follow the changes, because the peer may really have lost them. */
+  #sendAgain(author: Author, peer: Peer): void {
+    const { backlog, ackSender } = this.session.sender
+    const held = peer.held(author)
+    // This host has forgotten the peer's entry. The request brings it back.
+    if (held === undefined) return
+    backlog.ask(author, held.copy())
+    ackSender.restate(author)
+  }
+
+  /** Whether there is a known reason for missing acknowledgements. */
+  get #isHindered(): boolean {
+    const { obstacles, refusedByPeer } = this.session
+    return obstacles.current !== null || obstacles.hasLateWrite || refusedByPeer.size > 0
+  }
+
+  /** Lists the unchecked authors that last changed by `moves`, and are not fully acknowledged. */
+  #unacknowledged(peer: Peer, moves: number): Author[] {
+    const { signed, replica: { log, own } } = this.session
+    const authors: Author[] = []
+    for (const author of log.movedSince(this.#checkedMoves)) {
+      // A signed store is not told when its peer refuses the changes of a third identity.
+      if (author.movedAt > moves || (signed !== null && author.host !== own.host)) continue
+      if (peer.lagOf(author) > 0) authors.push(author)
+    }
+    return authors
+  }
+}
