@@ -116,13 +116,16 @@ async function isConfirmedAfterLongRefusal(): Promise<boolean> {
 
 test('confirms a write that was refused for long when the peer has forgotten its author meanwhile', async (t) => {
   t.ok(await isConfirmedAfterLongRefusal())
-  const undo = plant([
-    replace("how a peer's entry outlasts its author", () =>
-      function(author) {
-        this.forget(author)
-      }),
-    replace('what an answer without all acknowledgements leads to', () => () => {})
-  ])
+  // Up to 0.9.0, a writer does not state its entry again.
+  t.teardown(plant([
+    replace('what an answer without all acknowledgements leads to', () => () => {}),
+    replace('how a request makes an entry due', () => () => {})
+  ]))
+  t.ok(await isConfirmedAfterLongRefusal(), 'with an older writer')
+  const undo = plant([replace("how a peer's entry outlasts its author", () =>
+    function(author) {
+      this.forget(author)
+    })])
   t.notOk(await isConfirmedAfterLongRefusal().finally(undo), 'detects a peer that forgets the entry')
 })
 
