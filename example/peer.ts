@@ -22,8 +22,8 @@ connect(process.argv[2] === undefined ? await startServer() : Number(process.arg
   pull(connection, doubleline.parse(), stream, doubleline.stringify(), connection)
 })
 
-// Coherent: we hold what the server held. Settled: it holds what we wrote.
-await new Promise<void>((resolve) => store.once('coherent', () => resolve()))
+// Ready: we hold what the server held. Settled: it holds what we wrote.
+await store.ready({ timeoutMs: 10_000 })
 const hosts = await store.settled({ timeoutMs: 10_000 })
 console.log('after:', visits.read(), 'known to', hosts.join())
 await store.close()

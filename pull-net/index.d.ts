@@ -1,1 +1,1 @@
-export { connect, createServer } from 'pull-gossip/tcp'
+export { connect, createServer, type Connection, type Server } from 'pull-gossip/tcp'

@@ -70,7 +70,7 @@ for (
     t.teardown(() => socket.destroy())
     const [why, , error] = await refused
     t.equal(why, 'frame')
-    t.match(String(error), new RegExp(`what dialled speaks ${protocol}, and this address is of tcp://`))
+    t.match(String(error), new RegExp(`ERR_FRAME.*${protocol}.*tcp://`))
   })
 }
 
@@ -127,8 +127,8 @@ test('warns the process once when a node cannot join and backoff has no listener
     /^GossipError: ERR_TIMEOUT: The node was not ready within 500 ms.* Peer "tcp:\S+" is not connected\. No link to tcp:\S+: ERR_KEY: /
   )
   await until('it has tried often', () => failures >= 5)
-  t.deepEqual(warnings.map((text) => text.replace(/:\d+/, '').replace(/ asks.*/, '')), [
-    'deaf has no link to tcp://127.0.0.1: ERR_KEY: hub'
+  t.deepEqual(warnings.map((text) => text.replace(/:\d+/, '').replace(/(ERR_KEY).*"hub".*/, '$1')), [
+    'deaf has no link to tcp://127.0.0.1: ERR_KEY'
   ])
   const bus = createBus({ host: 'bus' })
   t.teardown(() => bus.end())

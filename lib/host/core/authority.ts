@@ -12,7 +12,7 @@ export type Stranger = {
   /** The host name that the peer claims. */
   host: string
   life: string
-  /** The label of its stream. In a node, this is the address. */
+  /** The `id` of its stream. In a node, this is the address. */
   id: string | null
   /**
    * Whether the transport has verified the host name: the stream was created with
