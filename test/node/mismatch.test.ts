@@ -112,7 +112,7 @@ test('warns the process once when a node cannot join and backoff has no listener
   t.teardown(() => {
     process.off('warning', warn)
   })
-  const hub = nodeOf(t, 'hub', { key, listen: loopback })
+  const hub = nodeOf(t, 'hub', { key, listen: loopback }).on('refused', () => {})
   await listening(hub)
   const uri = hub.info() ?? ''
   const limits = { backoffMsMin: 1, backoffMsMax: 20 }
@@ -127,7 +127,7 @@ test('warns the process once when a node cannot join and backoff has no listener
     /^GossipError: ERR_TIMEOUT: The node was not ready within 500 ms.* Peer "tcp:\S+" is not connected\. No link to tcp:\S+: ERR_KEY: /
   )
   await until('it has tried often', () => failures >= 5)
-  t.deepEqual(warnings.map((text) => text.replace(/:\d+/, '').replace(/(ERR_KEY).*"hub".*/, '$1')), [
+  t.deepEqual(warnings.map((text) => text.replace(/:\d+/, '').replace(/(ERR_KEY).*hub.*/, '$1')), [
     'deaf has no link to tcp://127.0.0.1: ERR_KEY'
   ])
   const bus = createBus({ host: 'bus' })
