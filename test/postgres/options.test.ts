@@ -8,7 +8,7 @@ import { roomsInPostgres } from '../../lib/postgres/index.js'
 import { createRooms } from '../../lib/rooms/index.js'
 import { rejection } from '../rooms/hand.js'
 import { thrown } from '../support/thrown.js'
-import { warningsIn } from './warnings.js'
+import { warningsIn } from '../support/warnings.js'
 
 const url = 'postgres://app:hush@127.0.0.1/rooms'
 

@@ -10,7 +10,7 @@ import { createRooms } from '../../lib/rooms/index.js'
 import { rejection } from '../rooms/hand.js'
 import { slow } from '../support/slow.js'
 import { pglite } from './pglite.js'
-import { warningsIn } from './warnings.js'
+import { warningsIn } from '../support/warnings.js'
 
 /** Starts a server, creates a room, and lists the rooms. */
 async function listed(schema: string): Promise<string[]> {

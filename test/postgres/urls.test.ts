@@ -12,7 +12,7 @@ import { Authority, skip } from '../support/certificates.js'
 import { scratchFolder } from '../support/scratch.js'
 import { slow } from '../support/slow.js'
 import { thrown } from '../support/thrown.js'
-import { warningsIn } from './warnings.js'
+import { warningsIn } from '../support/warnings.js'
 
 const url = 'postgres://app:hush@127.0.0.1/rooms'
 const read = (query: string, env = {}): DatabaseUrl => new DatabaseUrl(`${url}?${query}`, env)

@@ -45,6 +45,12 @@ export class SkippingTime implements Time {
     return cancel
   }
 
+  /** Acts like a computation of `ms`: the timers that fell due ring before any socket is read. */
+  pause(ms: number): void {
+    this.#skippedMs += ms
+    for (const { at, ring } of [...this.#timers]) if (at <= this.now()) ring()
+  }
+
   /** Lets `ms` pass, one millisecond in each turn of the event loop. So peers in this process answer in time. */
   async skip(ms: number): Promise<void> {
     for (let leftMs = ms; leftMs > 0; leftMs -= 1) {

@@ -1,0 +1,111 @@
+/**
+ * A close that gives up on a connected peer warns if no other copy of the local writes exists.
+ */
+import { MemoryLevel } from 'memory-level'
+import test from 'tape'
+import { createBus, createGossip, link, type Store } from '../../../index.js'
+import { Client } from '../../../lib/client/page/client.js'
+import { openLevel } from '../../../lib/journal/level/index.js'
+import { Clock } from '../../support/clock.js'
+import { FakePeer, storeAt } from '../../support/stores.js'
+import { warningsIn } from '../../support/warnings.js'
+
+/** Connects a peer that greets, and then confirms nothing. */
+function connectSlowPeer(host: Pick<Store, 'createStream'>, name = 'server'): void {
+  new FakePeer(host.createStream()).hello(name).say({ a: {}, u: 0 })
+}
+
+async function close(clock: Clock, host: Pick<Store, 'close'>): Promise<void> {
+  clock.run(10)
+  void host.close()
+  clock.run(2_000)
+  await new Promise(setImmediate)
+}
+
+test('warns once, and names the peer and the remedy, when close gives up on unconfirmed writes', async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const store = storeAt(clock, 'client')
+  for (const name of ['server', 'other']) connectSlowPeer(store, name)
+  store.counter('calls').increment()
+  await close(clock, store)
+  await close(clock, store)
+  t.equal(warnings.length, 1)
+  t.match(warnings.join(), /"server".*settled\(\).*undelivered/)
+})
+
+test('warns when close gives up on an expected peer that has not greeted yet', async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const store = storeAt(clock, 'client', { expect: ['server'] })
+  new FakePeer(store.createStream())
+  store.counter('calls').increment()
+  await close(clock, store)
+  t.match(warnings.join(), /"server".*settled\(\)/)
+})
+
+const harmless: Record<string, (clock: Clock, store: Store) => void> = {
+  'the store has a listener for undelivered': (_, store) => store.on('undelivered', () => {}).counter('calls').increment(),
+  'another peer has the writes': (clock, store) => {
+    link(store, storeAt(clock, 'other'))
+    store.counter('calls').increment()
+  },
+  'the store has written nothing': () => {}
+}
+
+for (const [when, prepare] of Object.entries(harmless)) {
+  test(`does not warn at close when ${when}`, async (t) => {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const store = storeAt(clock, 'client')
+    connectSlowPeer(store)
+    prepare(clock, store)
+    await close(clock, store)
+    t.deepEqual(warnings, [])
+  })
+}
+
+test('does not warn at close when a journal has the writes', async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const store = storeAt(clock, 'client', { journal: await openLevel(new MemoryLevel()) })
+  connectSlowPeer(store)
+  store.counter('calls').increment()
+  await close(clock, store)
+  t.deepEqual(warnings, [])
+})
+
+test("does not warn at close when only a stranger's stream is open", async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const store = storeAt(clock, 'server')
+  new FakePeer(store.createStream())
+  store.counter('calls').increment()
+  await close(clock, store)
+  t.deepEqual(warnings, [])
+})
+
+test('warns at the close of a bus only if it has no listener for undelivered', async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  for (const listens of [true, false]) {
+    const gossip = createGossip({ host: 'client', time: clock, now: clock.date })
+    const bus = createBus({ gossip })
+    if (listens) bus.stream.on('undelivered', () => {})
+    connectSlowPeer(gossip)
+    bus.emit('tick')
+    await close(clock, gossip)
+    t.equal(warnings.length, listens ? 0 : 1)
+  }
+})
+
+test('warns at the close of a client only if it has no listener for unsure', async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  class Unanswered extends EventTarget {
+    binaryType = ''
+    send(): void {}
+    close(): void {}
+  }
+  for (const listens of [true, false]) {
+    const client = new Client({ connect: 'ws://server.test', WebSocket: Unanswered as never }, globalThis, clock)
+    if (listens) client.on('unsure', () => {})
+    client.counter('calls').increment()
+    await close(clock, client)
+    await new Promise(setImmediate)
+    t.equal(warnings.length, listens ? 0 : 1)
+  }
+})
