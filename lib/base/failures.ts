@@ -298,7 +298,7 @@ export const stoppedAnswering = /* @__PURE__ */ loss('ERR_TIMEOUT', '{peer} has 
 export const stalledSync = /* @__PURE__ */ loss(
   'ERR_TIMEOUT',
   'the sync with {peer} makes no progress: one connection after another ends before a change has arrived.',
-  'Use a faster or steadier line, or smaller values. If the server runs a version before 0.10.0, update it.'
+  'Use a faster or steadier line, or smaller values. If the server has an older pull-gossip, update it.'
 )
 export const endedByPeer = /* @__PURE__ */ loss('ERR_RESET', '{peer} ended the connection.', redials)
 export const unendedStream = /* @__PURE__ */ loss(

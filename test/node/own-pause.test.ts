@@ -127,7 +127,10 @@ test('keeps the stream between two hosts of rooms in a process that pauses', asy
   const [client, server] = [await roomsOf(t, 'client', time), await roomsOf(t, 'server', time)]
   const room = await client.open('lunch')
   const ends: unknown[] = []
-  const [near, far] = [client.createStream({ want: true, onEnd: (error) => ends.push(error) }), server.createStream({ allow: true })]
+  const [near, far] = [
+    client.createStream({ want: true, onEnd: (error) => ends.push(error) }),
+    server.createStream({ allow: true })
+  ]
   near.sink(far.source)
   far.sink(near.source)
   for (let count = 0; count < 2; count += 1) {
