@@ -64,8 +64,8 @@ const grant = 'If that is not intended, change the function authorize of the hos
 const issue = 'Give every host a valid certificate from the authority in ca, with its host name as the common name.'
 const orderly = 'Use a connection and stages that pass on every frame once and in order.'
 const serverRuns = 'Check the address, and that the server is running.'
-const reconnect = 'Connect again; the next session sends whatever is missing.'
-const checkPeer = 'Check the network and the peer, and connect again.'
+const reconnect = 'Connect again, unless that happens automatically. The next connection sends whatever is missing.'
+const checkPeer = 'Check the network, and that the peer is running.'
 const redials = 'It is dialled again automatically.'
 const seePeer = 'See the log of the other end for the full error.'
 
@@ -142,8 +142,8 @@ export const noChannel = /* @__PURE__ */ failure(
 
 export const httpServer = /* @__PURE__ */ failure(
   'ERR_CUT',
-  'an HTTP server answered, not a host of pull-gossip.',
-  'Dial the port on which the host listens for TCP, or use a WebSocket (ws://) for this port.'
+  'the server speaks HTTP, so this port is not the TCP port of a host.',
+  'Dial the port on which the host listens for TCP, or dial this one as a WebSocket (ws:// or wss://).'
 )
 export const httpClient = /* @__PURE__ */ failure(
   'ERR_FRAME',
@@ -189,6 +189,7 @@ export const otherHost = /* @__PURE__ */ failure(
   'Correct the address, or the option host of the stream.'
 )
 export const otherNet = /* @__PURE__ */ failure('ERR_NET', '{peer} has {theirs}, but this host has {ours}.', sameNet)
+export const oneSigns = /* @__PURE__ */ failure('ERR_NET', 'only one of {peer} and this host has the option signed.', sameNet)
 export const otherGeneration = /* @__PURE__ */ failure(
   'ERR_NET',
   '{peer} has {theirs}, but this host has {ours}.',

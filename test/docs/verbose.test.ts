@@ -101,7 +101,7 @@ buses('refuses other channels with a clear error', async (t, make) => {
   const [s, c] = [make(), make({ channel: 'CHANNEL_2' })]
   const told = new Promise<unknown>((resolve) => s.stream.on('error', resolve))
   c.connect(await listening(s), '127.0.0.1')
-  t.match(String(await told), /ERR_NET: .* belongs to net "CHANNEL_2", we to net "CHANNEL_1"/)
+  t.match(String(await told), /ERR_NET: .*"CHANNEL_2".*"CHANNEL_1"/)
 })
 
 buses('reports each retry delay while no server listens, and connects when one starts', async (t, make) => {

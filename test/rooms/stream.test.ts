@@ -61,7 +61,7 @@ test('emits the error of a stream that has no onEnd, unless its connection was o
   world.connect(ann, pub).cut()
   pub.rooms.createStream({ allow: true }).sink((_abort, cb) => world.clock.after(100, () => cb(null, Buffer.from('{}'))))
   await world.run(minute)
-  t.deepEqual([ann.errors, pub.errors.map((error) => /ERR_FRAME.*unparsed bytes/.test(String(error)))], [[], [true]])
+  t.deepEqual([ann.errors, pub.errors.map((error) => /ERR_FRAME.*doubleline\.parse\(\)/.test(String(error)))], [[], [true]])
 })
 
 type Golden = { name: string; frames: unknown[]; answers?: unknown[]; error?: string | null }

@@ -232,7 +232,7 @@ test('names the reason when no process listens at an address', async (t) => {
   for (const dial of [() => tcp().connect(uri, signal), () => memory().connect('memory://a', signal)]) {
     t.match(
       String(await dial().catch((error: unknown) => error)),
-      /ERR_RESET: no connection was made \((connect ECONNREFUSED .*|no node listens at memory:\/\/a)\); nothing was sent\.$/
+      /ERR_RESET.*\((connect ECONNREFUSED .*|no node listens at memory:\/\/a)\).*running/
     )
   }
 })
@@ -244,7 +244,7 @@ test('names the cause of a broken connection, also for a plain object or an erro
     [{ name: 'Error', message: 'mine' }, 'mine'],
     [undefined, 'it was closed']
   ]) {
-    t.equal(broken(cause).message, `ERR_RESET: the connection broke (${String(why)}); data in transit may be lost.`)
+    t.match(broken(cause).message, new RegExp(`^ERR_RESET.*\\(${String(why)}\\)`))
   }
   t.end()
 })

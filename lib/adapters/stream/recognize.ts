@@ -72,7 +72,8 @@ function match(carrier: unknown, channel: string | null, bytesMax?: number): Rec
   const { source, readable, writable, readyState } = carrier
   const mux = muxOf(carrier)
   if (mux !== null) {
-    if (channel === null) throw misuse('a socket that is shared through Protomux is no single connection: pass it to replicate')
+    if (channel === null)
+      throw misuse('connectionOf cannot wrap a socket that is shared through Protomux: pass it to replicate instead')
     return { take: prepareChannel(mux, channel), messageBytesMax: muxBytesMax, isCapped: true }
   }
   if (has(carrier, 'source', 'sink')) return { take: () => ofPullStream(carrier as unknown as Carrier) }
@@ -103,7 +104,9 @@ function match(carrier: unknown, channel: string | null, bytesMax?: number): Rec
 
 function prepareDuplex(duplex: Stream): Recognized {
   if (taken.has(duplex) && !duplex.destroyed) {
-    throw misuse('the stream carries a session already: open another, or let the stores share a core (the option gossip)')
+    throw misuse(
+      'this connection is already used by a store: open another one, or let the stores share a core (the option gossip)'
+    )
   }
   const take = (handover?: Handover): Connection => {
     taken.add(duplex)

@@ -96,7 +96,8 @@ export class OpenLinks {
     if (!isPublic || this.core.replica.keyCheck.handshake !== null) return {}
     let isReported = false
     const report = (): void => {
-      const problem = 'a WebSocket without a key may lead to a web page, so it carries no names that begin with _server/'
+      const problem =
+        'names that begin with _server/ are not sent over a WebSocket without a key, because the peer may be a web page'
       const remedy = 'Rate limits and Socket.IO need them: give all servers a key, or set the right server in authorize.'
       this.links.reportRefusal('right', link.address ?? link.uri, new GossipError('ERR_RIGHT', `${problem}. ${remedy}`))
     }

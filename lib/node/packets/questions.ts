@@ -48,7 +48,8 @@ export class Questions {
     return new Promise((resolve, reject) => {
       const cancelTimeout = core.time.after(timeoutMs, () => {
         node.packets.outbox(host)?.cancel(pending)
-        const message = `"${host}" did not answer within ${timeoutMs} ms; it may have received the question.`
+        const message =
+          `"${host}" did not answer within ${timeoutMs} ms. It may have received the question. Check its answer function, or raise timeoutMs.`
         this.#settle(number, host, new GossipError('ERR_TIMEOUT', message))
       })
       this.#open.set(number, {
@@ -60,7 +61,8 @@ export class Questions {
         }
       })
       if (node.enqueue(host, pending)) return
-      const message = `"${host}" was not asked: it is neither connected nor kept, or too many packets wait for it.`
+      const message =
+        `"${host}" was not asked, because it is not connected, or too many packets wait for it. Connect to it, or ask later.`
       this.#settle(number, host, new GossipError('ERR_RESET', message))
     })
   }
@@ -69,7 +71,12 @@ export class Questions {
   receive(host: string, packet: Json, { question, answerTo, failed }: Reply): void {
     if (question !== null) return void this.#answer(host, packet, question)
     if (answerTo === null) return
-    const error = failed ? new GossipError('ERR_ANSWER', `"${host}" has no answer function, or that function failed.`) : null
+    const error = failed
+      ? new GossipError(
+        'ERR_ANSWER',
+        `"${host}" has no answer function, or that function failed. Call node.answer there, or see its log.`
+      )
+      : null
     this.#settle(answerTo, host, error, packet)
   }
 
@@ -79,7 +86,11 @@ export class Questions {
    */
   handleLost(host: string, { frame: { q, r } }: PendingPacket): boolean {
     if (q === undefined) return r !== undefined
-    this.#settle(q, host, new GossipError('ERR_RESET', `the link to "${host}" was lost; the question may have arrived.`))
+    this.#settle(
+      q,
+      host,
+      new GossipError('ERR_RESET', `the link to "${host}" was lost. The question may have arrived; ask again if that is safe.`)
+    )
     return true
   }
 

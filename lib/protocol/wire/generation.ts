@@ -29,7 +29,7 @@ export function splitGeneration(marked: string): [text: string, generation: Gene
   return [text, generation]
 }
 
-/** Says how the generation of a peer, journal or export differs from this host's. */
+/** Says how the generation of a journal or an export differs from this host's. */
 export function otherGeneration(subject: string, its: Generation, own: Generation): string {
   const named = (generation: Generation): string => generation === null ? 'no generation' : `the generation ${generation}`
   return `${subject} has ${named(its)}, and this host has ${named(own)} (docs/operations/years.md)`

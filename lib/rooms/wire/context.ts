@@ -40,7 +40,9 @@ export function testOf(option: 'allow' | 'want', rule: RoomRule | undefined, con
       const answer: unknown = rule(name)
       if (!hasCalls(answer, ['then'])) return Boolean(answer)
       Promise.resolve(answer).catch(ignore)
-      throw misuse(`${option} returned a promise, which counts as no: look the user up before the stream is made`)
+      throw misuse(
+        `${option} returned a promise, which counts as a refusal. It must return true or false, so look the user up before you create the stream`
+      )
     } catch (error) {
       const now = context.time.now()
       if (now < reportedAt + quietMs) return false

@@ -178,7 +178,7 @@ test('ends a session when its hello contradicts the transport, and keeps the exi
   await β.ready()
   const liar = node('β', 'γ', { connect: 'memory://α' })
   liar.store.on('error', () => {})
-  await until('the liar is found out', () => errors.some((error) => /ERR_HELLO.*"γ" was expected/.test(error)))
+  await until('the liar is found out', () => errors.some((error) => /ERR_HELLO.*"γ"/.test(error)))
   await liar.close()
 
   const unproven = node('β', null, { connect: 'memory://α' })

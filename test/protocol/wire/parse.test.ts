@@ -185,7 +185,7 @@ test('throws ERR_FRAME for a value that is not a message, alone or in a batch', 
 })
 
 test('reports unparsed bytes when the codec is missing', (t) => {
-  t.throws(() => parse(Buffer.from('{"v":1}\n\n'), limits), /the peer sent an invalid frame: unparsed bytes/)
+  t.throws(() => parse(Buffer.from('{"v":1}\n\n'), limits), /ERR_FRAME.*doubleline\.parse\(\)/)
   t.end()
 })
 

@@ -149,18 +149,12 @@ test('a page reports that its server is unreachable, and what to check', { skip 
   const page = await (await profileOf(t)).newPage()
   await page.goto(`http://${host}:${await served(t, await pageOfCode('test/system/page/dial.ts'))}`, { timeout: deadlineMs })
   const away = `ws://${host}:${await freePort()}/gossip`
-  t.equal(
-    await inPage(page, `failure('${away}')`),
-    `ERR_RESET: the server was not reached at ${away}; nothing was sent. See that it runs, and takes WebSockets there.`
-  )
+  t.match(String(await inPage(page, `failure('${away}')`)), new RegExp(`^ERR_RESET: .*${away}.*WebSockets`))
 
   // It takes connections, and answers nothing.
   const silent = createServer(() => {}).listen(0, host)
   await once(silent, 'listening')
   t.teardown(() => silent.close())
   const slow = `ws://${host}:${(silent.address() as AddressInfo).port}/gossip`
-  t.equal(
-    await inPage(page, `failure('${slow}', 100)`),
-    `ERR_TIMEOUT: nobody answered at ${slow} for 100 ms; it is dialled again.`
-  )
+  t.match(String(await inPage(page, `failure('${slow}', 100)`)), new RegExp(`^ERR_TIMEOUT: .*${slow}.* 100 ms`))
 })

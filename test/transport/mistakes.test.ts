@@ -1,0 +1,150 @@
+/**
+ * Tests the usual mistakes in piping a store over TCP: the message has the right code, and names
+ * the remedy.
+ */
+import http from 'node:http'
+import net, { type AddressInfo } from 'node:net'
+import { once } from 'node:events'
+import pull from 'pull-stream'
+import test, { type Test } from 'tape'
+import { createStore, type Store, type StoreOptions } from '../../index.js'
+import { doubleline } from '../../lib/transport/codec.js'
+import { connect, createServer, type Connection } from '../../lib/transport/tcp.js'
+import { until } from '../support/deadline.js'
+import { freePort, readAll } from '../support/loopback.js'
+import { warningsOf } from '../support/process-warnings.js'
+
+const loopback = '127.0.0.1'
+const { parse, stringify } = doubleline as unknown as Record<'parse' | 'stringify', () => unknown>
+
+/** `pull` without types, because they would refuse these mistakes. */
+const pipe = pull as unknown as (...stages: unknown[]) => void
+
+function pipeRight(stream: unknown, tcp: unknown): void {
+  pipe(stream, stringify(), tcp, parse(), stream)
+}
+
+function storeOf(t: Test, host: string, options: Partial<StoreOptions> = {}): Store {
+  const store = createStore({ host, ...options, limits: { closeMs: 50, ...options.limits } })
+  t.teardown(() => store.close())
+  return store
+}
+
+function dial(t: Test, port: number): Connection {
+  const tcp = connect(port, loopback)
+  t.teardown(() => tcp.destroy())
+  return tcp
+}
+
+function serve(t: Test, onStream: (tcp: Connection) => void): number {
+  const server = createServer((tcp) => {
+    t.teardown(() => tcp.destroy())
+    onStream(tcp)
+  }).listen(0, loopback)
+  t.teardown(() => void server.close())
+  return server.address()?.port ?? 0
+}
+
+function serveStore(t: Test): number {
+  const store = storeOf(t, 'server')
+  return serve(t, (tcp) => pipeRight(store.createStream({ onEnd() {} }), tcp))
+}
+
+async function portOf(t: Test, server: net.Server): Promise<number> {
+  await once(server.listen(0, loopback), 'listening')
+  t.teardown(() => void server.close())
+  return (server.address() as AddressInfo).port
+}
+
+const order = /stringify\(\), socket, doubleline\.parse\(\)/.source
+
+type Mistake = [what: string, make: (t: Test, stream: unknown) => void | Promise<void>, named: string]
+
+const mistakes: Mistake[] = [
+  [
+    'the codecs are swapped',
+    (t, stream) => pipe(stream, parse(), dial(t, serveStore(t)), stringify(), stream),
+    `ERR_FRAME.*swapped.*${order}`
+  ],
+  ['there is no codec', (t, stream) => pipe(stream, dial(t, serveStore(t)), stream), `ERR_OPTION.*encoder.*${order}`],
+  [
+    'the decoder is missing',
+    (t, stream) => pipe(stream, stringify(), dial(t, serveStore(t)), stream),
+    `ERR_FRAME.*decoder.*${order}`
+  ],
+  ['no server listens', async (t, stream) => pipeRight(stream, dial(t, await freePort())), 'ERR_RESET.*ECONNREFUSED.*running'],
+  [
+    'the port belongs to a web server',
+    async (t, stream) => pipeRight(stream, dial(t, await portOf(t, http.createServer()))),
+    'ERR_CUT.*HTTP.*ws://'
+  ],
+  ['the server answers in a binary codec', async (t, stream) => {
+    const server = net.createServer((socket) => socket.on('error', () => {}).end(Uint8Array.of(0, 0, 0, 1, 0xa0)).resume())
+    pipeRight(stream, dial(t, await portOf(t, server)))
+  }, 'ERR_CUT.*same codec']
+]
+
+for (const [what, make, named] of mistakes) {
+  test(`warns with the remedy when ${what}`, async (t) => {
+    const warnings = warningsOf(t)
+    await make(t, storeOf(t, 'client').createStream('server'))
+    await until('it warns', () => warnings.length > 0)
+    t.match(warnings.join('\n'), new RegExp(`^.*"client".*${named}.*$`))
+  })
+}
+
+test('tells the end that sent unreadable data to use the same codec', async (t) => {
+  const warnings = warningsOf(t)
+  const stream = storeOf(t, 'client').createStream()
+  pipe(stream, pull.map(() => 'no JSON\n\n'), dial(t, serveStore(t)), parse(), stream)
+  await until('it warns', () => warnings.length > 0)
+  t.match(warnings.join(), /ERR_BYE.*"server".*same codec/)
+})
+
+test('throws with the remedy when a socket of Node, an uncalled codec or a used stream is piped', (t) => {
+  const store = storeOf(t, 'client')
+  const stream = () => store.createStream({ onEnd() {} })
+  t.throws(() => pipe(new net.Socket(), parse(), stream()), /ERR_OPTION.*connectionOf/)
+  t.throws(() => pipe(new net.Socket(), stream()), /ERR_OPTION.*connectionOf/)
+  t.throws(() => pipe(stream(), stringify, pull.drain()), new RegExp(`ERR_OPTION.*stringify .*called.*${order}`))
+  t.throws(() => pipe(pull.empty(), parse, stream()), new RegExp(`ERR_OPTION.*parse .*called.*${order}`))
+  const used = stream()
+  pipe(pull.empty(), used)
+  t.throws(() => pipe(pull.empty(), used), /ERR_BUSY.*createStream/)
+  t.end()
+})
+
+const handlers: [what: string, handlerOf: (store: Store) => (tcp: Connection) => void, named: RegExp][] = [
+  [
+    'has a misspelt option',
+    (store) => (tcp) => pipeRight(store.createStream({ onClose() {} } as never), tcp),
+    /ERR_OPTION.*onClose/
+  ],
+  ['passes a number as the id', (store) => (tcp) => pipeRight(store.createStream(tcp.remotePort as never), tcp), /ERR_OPTION/],
+  ['gives all clients one stream', (store) => {
+    const stream = store.createStream({ onEnd() {} })
+    pipe(pull.empty(), stream)
+    return (tcp) => pipeRight(stream, tcp)
+  }, /ERR_BUSY.*createStream/],
+  ['finds the store full', (store) => {
+    store.createStream({ onEnd() {} })
+    return (tcp) => pipeRight(store.createStream(), tcp)
+  }, /ERR_PEERS.*peersMax/]
+]
+
+for (const [what, handlerOf, named] of handlers) {
+  test(`warns once, drops the client and keeps serving when the handler of a server ${what}`, async (t) => {
+    const warnings = warningsOf(t)
+    const port = serve(t, handlerOf(storeOf(t, 'server', { limits: { peersMax: 1 } })))
+    for (let i = 0; i < 3; i += 1) await readAll(dial(t, port).source)
+    t.equal(warnings.length, 1)
+    t.match(warnings.join(), named)
+  })
+}
+
+test('drops a client without a warning when the store of the server is closed', async (t) => {
+  const [warnings, store] = [warningsOf(t), storeOf(t, 'server')]
+  await store.close()
+  const { text } = await readAll(dial(t, serve(t, (tcp) => pipeRight(store.createStream(), tcp))).source)
+  t.deepEqual([text, warnings], ['', []])
+})
