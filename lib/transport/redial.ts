@@ -4,8 +4,8 @@
  */
 import { Backoff } from '../protocol/dial/backoff.js'
 import { withoutUserAndQuery } from '../base/address.js'
-import { GossipError } from '../base/errors.js'
-import { stalledSync } from '../base/failures.js'
+import type { GossipError } from '../base/errors.js'
+import { stalledSync, unansweredDial } from '../base/failures.js'
 import type { Limits } from '../base/limits.js'
 import { afterPatience } from '../base/patience.js'
 import type { Duplex } from '../base/pull.js'
@@ -81,7 +81,7 @@ export class Redial<Link extends DialledLink> {
     if (this.#attempt !== null) return
     const attempt = this.#attempt = new AbortController()
     const cancelTimeout = afterPatience(time, dialMs, () => {
-      attempt.abort(new GossipError('ERR_TIMEOUT', `nobody answered at ${uri} for ${dialMs} ms; it is dialled again.`))
+      attempt.abort(unansweredDial({ address: withoutUserAndQuery(uri), ms: dialMs }))
     })
     let connection: Connection | undefined
     dial(uri, attempt.signal).finally(() => {

@@ -126,7 +126,7 @@ test('serves more clients than HTTP connections, up to clientsMax, and counts th
   for (const client of clients) client.counter('votes').increment()
   await Promise.all(clients.map((client) => client.settled()))
   t.equal((await read<{ value: number }>(port, '/counters/votes')).value, clientsMax)
-  t.match(await outcomeOf(clientOf(t, port)), /^ERR_BYE: .*(full|too many clients)/)
+  t.match(await outcomeOf(clientOf(t, port)), /^ERR_BYE: .*too many clients/)
   t.deepEqual([await metricOf(port, 'clients'), await refused(), await metricOf(port, 'peers')], [clientsMax, 1, 0])
   await clients[0]?.close()
   await until(async () => await metricOf(port, 'clients') < clientsMax)

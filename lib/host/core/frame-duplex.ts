@@ -7,7 +7,8 @@
  * When the sink ends, the source ends too. After the owner's last frame, the peer has some time to
  * end its stream. Then the stream is "cut": both directions are aborted.
  */
-import { GossipError, isGossipError, secondRead, secondSource, wrongOption } from '../../base/errors.js'
+import { isGossipError, secondRead, shown, type GossipError } from '../../base/errors.js'
+import { notPullStream, reusedStream, unendedStream } from '../../base/failures.js'
 import { ignore, type Abort, type Duplex, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump, type End } from '../../base/pump.js'
 import { spanMsMin, type Time } from '../../base/time.js'
@@ -57,8 +58,8 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   }
 
   readonly sink = (read: Source<unknown>): void => {
-    if (typeof read !== 'function') throw wrongOption('the source', "a pull-stream (for others, see 'pull-gossip/stream')", read)
-    if (this.#read !== null) throw secondSource()
+    if (typeof read !== 'function') throw notPullStream({ given: shown(read) })
+    if (this.#read !== null) throw reusedStream()
     this.#read = read
     if (this.ended !== null) return this.#abortRead()
     pump(read, () => this.#isReadEnded, (frame, next) => this.#owner.onFrame(frame, next), (end) => this.#onReadEnd(end))
@@ -97,7 +98,7 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   #cut(): void {
     this.ended ??= true
     this.#owner.onLost(null)
-    this.#abortRead(new GossipError('ERR_TIMEOUT', 'the peer did not end its stream in time; the connection was cut.'))
+    this.#abortRead(unendedStream())
     this.endSource()
   }
 

@@ -1,7 +1,8 @@
 /**
- * Says when an open session must check its timeouts, and words the errors. heartbeat.ts lists them.
+ * Says when an open session must check its timeouts, and which has passed. heartbeat.ts lists them.
  */
-import { sessionError, type GossipError } from '../../base/errors.js'
+import type { GossipError } from '../../base/errors.js'
+import { noHello, noProof, silentPeer } from '../../base/failures.js'
 import type { Session } from './session.js'
 
 /** A shared heartbeat notices silence, and a stream that waits for a frame is not stalled. */
@@ -23,16 +24,9 @@ export function endWaits(session: Session, now: number): void {
 
 /** Returns the error that ends a session now; null if it may go on. */
 export function timeoutOf(session: Session, now: number): GossipError | null {
-  const { name, handshake, heartbeat: { helloWait, aliveAt, timeoutAt }, replica: { limits: { helloMs, timeoutMs } } } = session
-  if (helloWait?.isOver === true) {
-    const problem = handshake?.theirs == null
-      ? `sent no hello for ${helloMs} ms, so it may use another codec`
-      : `did not prove that it knows the key for ${helloMs} ms`
-    return sessionError('ERR_HELLO', `the peer ${problem}`)
-  }
+  const { peerName: peer, handshake, heartbeat: { helloWait, aliveAt, timeoutAt }, replica: { limits: { helloMs, timeoutMs } } } =
+    session
+  if (helloWait?.isOver === true) return (handshake?.theirs == null ? noHello : noProof)({ peer, ms: helloMs })
   if (now < timeoutAt) return null
-  return sessionError(
-    'ERR_TIMEOUT',
-    `nothing was heard from ${name} for ${Math.round(now - aliveAt)} ms (timeoutMs ${timeoutMs})`
-  )
+  return silentPeer({ peer, ms: Math.round(now - aliveAt), timeoutMs })
 }
