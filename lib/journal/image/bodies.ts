@@ -15,6 +15,7 @@ import type { CellBlock, FrozenBodies } from '../../protocol/log/cells.js'
 import { offsetOf } from '../../protocol/log/rows.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { CellsPiece, Emit, RunPiece } from './pieces.js'
+import { release } from './releasable.js'
 
 export type Kinds = Pick<Replica, 'kind'>
 
@@ -23,6 +24,9 @@ export const commonKinds: readonly string[] = ['counter', 'register', 'set']
 
 /** A run ends after so many characters, so that decoding the rest of one is a short pause. */
 const runCharsMax = 1 << 18
+
+/** A run is freed once this share of its bytes was read. Until then, those bytes are in memory twice. */
+const readShareMax = 1 / 8
 
 /** In `RunPiece.stamps`, a body that is no register's value has this minus its index in `commonKinds`. */
 const firstKindMark = -1
@@ -144,12 +148,14 @@ class Run {
 /**
  * Decodes the frozen bodies of one block when they are read.
  *
- * The log also reads each body that it overwrites or drops. Once half of a run's bytes were read, the
- * rest is decoded too, and the run is freed. So values that are gone do not stay in memory.
+ * The log also reads each body that it overwrites or drops. Once a share of a run's bytes was read, the
+ * rest is decoded too, and the run is freed. So few values are held twice, or after they are gone.
  */
 export class FrozenBlock implements FrozenBodies {
   /** The bytes that were read of each run. */
   readonly #runs = new Map<Run, number>()
+  /** The latest copy of the block, from which an image may still be written. */
+  #copy: WeakRef<CellBlock> | null = null
 
   constructor(private readonly kinds: Kinds, private readonly block: CellBlock) {}
 
@@ -165,7 +171,7 @@ export class FrozenBlock implements FrozenBodies {
     const readBytes = (this.#runs.get(run) as number) + run.bytesAt(i)
     bodies[i] = run.bodyAt(i, block)
     this.#runs.set(run, readBytes)
-    if (2 * readBytes >= run.bytes.length) this.#free(run)
+    if (readBytes >= readShareMax * run.bytes.length) this.#free(run)
     return bodies[i]
   }
 
@@ -174,16 +180,22 @@ export class FrozenBlock implements FrozenBodies {
     return [...this.#runs.keys()].flatMap((run) => run.search(needle))
   }
 
-  /** Returns the present runs for a copy of the block. Reading them changes nothing. */
-  copyFor(copy: CellBlock): FrozenBodies {
-    const runs = [...this.#runs.keys()]
-    return { thaw: (i) => runAt(runs, i)?.bodyAt(i, copy) }
+  /** Lets a copy of the block read the bodies that are frozen now. That changes nothing here, and outdates an earlier copy. */
+  shareWith(copy: CellBlock): FrozenBodies {
+    this.#copy = new WeakRef(copy)
+    return { thaw: (i) => runAt(this.#runs.keys(), i)?.bodyAt(i, copy) }
   }
 
   #free(run: Run): void {
-    const { block, block: { bodies } } = this
-    for (let i = run.from; i < run.to; i += 1) if (bodies[i] === undefined) bodies[i] = run.bodyAt(i, block)
+    const { block } = this
+    const copy = this.#copy?.deref() ?? block
+    for (let i = run.from; i < run.to; i += 1) {
+      // A body that is frozen here is frozen in the copy too.
+      if (copy.bodies[i] === undefined) copy.bodies[i] = run.bodyAt(i, copy)
+      if (block.bodies[i] === undefined) block.bodies[i] = copy.bodies[i]
+    }
     this.#runs.delete(run)
+    release(run.bytes)
   }
 }
 

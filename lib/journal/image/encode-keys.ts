@@ -4,10 +4,10 @@
 import { portionSteps, type Work } from '../../base/slices.js'
 import { countBefore } from '../../base/binary-search.js'
 import { registers, type Written } from '../../protocol/kinds/register.js'
-import { scanNames, scanSteps } from '../../protocol/log/name-scan.js'
-import type { Name, Names } from '../../protocol/log/names.js'
+import { noRow, type Change } from '../../protocol/log/change.js'
 import { momentOf } from '../../protocol/log/expire-time.js'
 import type { Sorter } from '../../protocol/persistence/sorter.js'
+import type { NameEncoder } from './encode-names.js'
 import type { Emit, KeyChunk } from './pieces.js'
 
 /** The scan of a prefix that the app has asked for. */
@@ -17,30 +17,31 @@ export type Scope = { readonly prefix: string; readonly sorter: Sorter }
 const chunkKeysMax = 512
 
 /** The costs in the steps of base/slices.ts. */
-const [sortSteps, emitSteps] = [8, 1]
+const [scanSteps, sortSteps, emitSteps] = [1 / 32, 8, 1]
 
-/** What the encoder knows beyond the new table, which has no bodies or expiries. */
-export type Contents = { bodyAt(row: number): unknown; hasExpiry(name: Name): boolean }
+/** What the encoder knows of the cell, or of the name, in a row of the image. */
+export type Contents = { cellAt(row: number): Change; hasExpiry(row: number): boolean }
 
-/** Emits the pieces of a scope. `table` has the names and cells of the image. */
-export function* encodeKeys(table: Names, contents: Contents, { prefix, sorter }: Scope, emit: Emit): Work {
+/** Emits the pieces of a scope. */
+export function* encodeKeys(names: NameEncoder, contents: Contents, { prefix, sorter }: Scope, emit: Emit): Work {
   const lists = new Map<string, KeyChunk[]>()
   const unsorted: number[] = []
-  for (const batch of scanNames(table, prefix, sorter.naming.offset)) {
-    let steps = scanSteps
-    for (const name of batch) {
-      if (name.kind !== registers.kind) continue
-      const cell = name.twin === undefined && !contents.hasExpiry(name) ? name.sole : null
-      const isLasting = cell !== null && momentOf(cell.expire) === Infinity
-      const key = sorter.bareKeyOf({ name: name.text, sole: isLasting ? contents.bodyAt(cell.row) as Written : null })
-      if (typeof key === 'string' && isLasting) addKey(lists, sorter.prefixOf(name.text), key, cell.row)
-      else if (key !== undefined) unsorted.push(name.row)
-      steps += sortSteps
-      if (steps < portionSteps) continue
+  let steps = 0
+  for (let row = 0; row < names.size; row += 1) {
+    if (steps >= portionSteps) {
       yield steps
       steps = 0
     }
-    yield steps
+    steps += scanSteps
+    if (!names.startsWith(row, prefix, sorter.naming.offset) || names.kindOf(row) !== registers.kind) continue
+    const [name, cells] = [names.textOf(row), names.cellsOf(row)]
+    const isSole = cells.length === 1 && names.twinOf(row) === noRow && !contents.hasExpiry(row)
+    const cell = isSole ? contents.cellAt(cells[0] as number) : null
+    const isLasting = cell !== null && momentOf(cell.expire) === Infinity
+    const key = sorter.bareKeyOf({ name, sole: isLasting ? cell.body as Written : null })
+    if (typeof key === 'string' && isLasting) addKey(lists, sorter.prefixOf(name), key, cells[0] as number)
+    else if (key !== undefined) unsorted.push(row)
+    steps += sortSteps
   }
   emit({ type: 'scope', prefix, offset: sorter.naming.offset, unsorted: Int32Array.from(unsorted) })
   for (const [list, chunks] of lists) {

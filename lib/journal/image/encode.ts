@@ -1,9 +1,9 @@
 /**
  * Turns a still into the pieces of an image, as work that can be paused.
  *
- * It adds the cells to a new table with the log's own code, in order of arrival, and emits that
- * table's columns. So the columns are what a start would build from a compacted journal, and hold
- * nothing of removed names or dropped cells.
+ * It numbers the cells anew, in order of arrival, and emits each block of them when it is full. So the
+ * columns are what a start would build from a compacted journal, and hold nothing of removed names or
+ * dropped cells.
  */
 import type { HashKey } from '../../base/siphash.js'
 import { portionSteps, type Work } from '../../base/slices.js'
@@ -11,10 +11,8 @@ import { eventKind } from '../../protocol/kinds/event.js'
 import { UnknownKind } from '../../protocol/kinds/json-body.js'
 import type { Kind } from '../../protocol/kinds/kind.js'
 import type { Author } from '../../protocol/log/author.js'
-import type { CellBlock } from '../../protocol/log/cells.js'
 import { noRow, type Change } from '../../protocol/log/change.js'
 import { latest, momentOf, type Expire } from '../../protocol/log/expire-time.js'
-import { groupIn, Names, type Group, type NameBlock } from '../../protocol/log/names.js'
 import { RankIndex } from '../../protocol/log/rank-index.js'
 import { blockRows, offsetOf } from '../../protocol/log/rows.js'
 import { cellKey, contentOf, earlierKeys, nameKey, sealKey, type ContentSource } from '../../protocol/persistence/entries.js'
@@ -22,27 +20,28 @@ import { weightOf } from '../../protocol/replica/quota.js'
 import { isRemoval } from '../../protocol/signed/footprints.js'
 import { BodyEncoder, commonKinds, type Kinds } from './bodies.js'
 import { encodeKeys, type Contents } from './encode-keys.js'
-import type { CellsPiece, Emit, KeyValue } from './pieces.js'
+import { NameEncoder } from './encode-names.js'
+import { blockSteps, charsPerStep, columnOf, dense, type CellsPiece, type Emit, type KeyValue } from './pieces.js'
 import { sealItemsOf, type Still, type StillExpiries, type StillWrites } from './still.js'
 
 /** The costs in the steps of base/slices.ts. They include encrypting the piece. */
-const [cellSteps, entrySteps, blockSteps, charsPerStep] = [2, 3, 200, 128]
+const [cellSteps, entrySteps] = [2, 3]
 
 type AuthorSum = { readonly index: number; readonly series: RankIndex<Change>; ordinaryBytes: number }
 
 export class Encoder {
-  readonly #table: Names
+  readonly #names: NameEncoder
   readonly #authors = new Map<Author, AuthorSum>()
-  /** By a name's row in the new table: the latest `expire` among its cells, and whether it has an expiry. */
-  readonly #latestExpires: Expire[] = []
+  /** By a name's row in the image: whether it has an expiry. */
   readonly #hasExpiry: Uint8Array
   readonly #arrivals: RankIndex<Change>
-  /** For each row of the new table, the cell's row in the still. */
+  /** By a cell's row in the image: its row in the still. It overwrites the part of `still.rows` that was read. */
   readonly #oldRows: Int32Array
   readonly #contents: ContentSource
   readonly #bodies: BodyEncoder
   /** What is collected for the next piece of each type. */
   #entries: KeyValue[] = []
+  #cells: Change[] = []
   #special: number[] = []
   #uncounted: number[] = []
   #seals: CellsPiece['seals'] = null
@@ -53,9 +52,9 @@ export class Encoder {
   /** @param hashKey must be random, and unknown to peers */
   constructor(private readonly kinds: Kinds, private readonly still: Still, hashKey: HashKey, private readonly emit: Emit) {
     const { seals } = still
-    this.#table = new Names(hashKey)
+    this.#names = new NameEncoder(still.names, still.rows.length, hashKey)
     this.#arrivals = this.#newIndex(null)
-    this.#oldRows = new Int32Array(still.rows.length)
+    this.#oldRows = still.rows
     this.#hasExpiry = new Uint8Array(still.rows.length)
     this.#bodies = new BodyEncoder(emit)
     this.#contents = {
@@ -66,35 +65,23 @@ export class Encoder {
 
   *run(): Work {
     const { still } = this
-    const table = this.#table
     yield* this.#forEach(still.entries, (entry) => this.#addEntry(entry))
     for (const writes of still.unconfirmed) yield* this.#forEach(byCell(writes.earlier), (some) => this.#addEarlier(some, writes))
     yield* this.#forEach(still.rows, (row) => this.#addCell(still.names.cells.at(row)))
-    if (offsetOf(this.#cellCount) > 0) this.#emitCells()
+    if (this.#cells.length > 0) this.#emitCells()
     for (const expiries of still.expiries) yield* this.#forEach(expiries.rows.keys(), (i) => this.#addExpiry(expiries, i))
     yield* this.#forEach(still.seals?.fields ?? [], ([number, field]) => this.#addEntry([sealKey(number), JSON.stringify(field)]))
     yield* this.#emitRanks(null, this.#arrivals)
     for (const { index, series } of this.#authors.values()) yield* this.#emitRanks(index, series)
-    const contents: Contents = {
-      bodyAt: (row) => still.names.cells.bodyIn(this.#oldRows[row] as number),
-      hasExpiry: ({ row }) => this.#hasExpiry[row] === 1
-    }
-    for (const scope of still.scopes) yield* encodeKeys(table, contents, scope, this.emit)
-    const groups = new Map([...table.groups.values()].map((group, index) => [group, index]))
-    yield* this.#forEach(table.blocks, (block) => this.#emitNames(block, groups))
-    yield* this.#forEach(table.hashTable.segments.entries(), ([index, { depth, size, slots }]) => {
-      if (index < 1 << depth) this.emit({ type: 'segment', index, depth, size, slots })
-      this.#steps += slots.byteLength / charsPerStep
-    })
+    const contents: Contents = { cellAt: (row) => this.#cellAt(row), hasExpiry: (row) => this.#hasExpiry[row] === 1 }
+    for (const scope of still.scopes) yield* encodeKeys(this.#names, contents, scope, this.emit)
+    const ofNames = yield* this.#names.finish(this.emit)
     this.emit({
       type: 'summary',
       authors: [...this.#authors].map(([{ id }, { ordinaryBytes }]) => ({ id, ordinaryBytes })),
-      groups: [...groups.keys()],
+      ...ofNames,
       end: still.end,
       stampMax: this.#bodies.stampMax,
-      hashKey: table.key,
-      segments: table.hashTable.segments.length,
-      hasServerName: table.hasServerName,
       isScrubDue: still.isScrubDue,
       isTidy: still.isTidy
     })
@@ -132,22 +119,25 @@ export class Encoder {
   }
 
   #addCell(cell: Change): void {
-    const { author, name: { kind: kindName, text }, part, expire, body } = cell
+    const { name: { kind: kindName, text }, part, body } = cell
     const kind = this.kinds.kind(kindName)
     // A start restores events after all other cells, and gives them to the event buffer.
     if (kindName === eventKind || kind.fleeting === true) return this.#addEntry([cellKey(cell), contentOf(this.#contents, cell)])
-    const name = this.#table.find(kindName, text) ?? this.#table.add(kindName, text)
     const row = this.#cellCount
-    const i = offsetOf(row)
     this.#cellCount += 1
     this.#oldRows[row] = cell.row
-    name.add(author, part).write(cell.seq, expire, null, row + 1, 0)
+    this.#cells.push(cell)
+    this.#names.addCell(cell.name.row, row)
     this.#arrivals.add(row, row + 1)
-    this.#latestExpires[name.row] = latest(this.#latestExpires[name.row] ?? null, expire)
     this.#countCell(kind, cell, body, row)
     this.#addSeal(cell)
     this.#steps += cellSteps + (text.length + part.length + this.#bodies.add(kind, part, body)) / charsPerStep
-    if (i === blockRows - 1) this.#emitCells()
+    if (this.#cells.length === blockRows) this.#emitCells()
+  }
+
+  /** The cell in a row of the image. */
+  #cellAt(row: number): Change {
+    return this.still.names.cells.at(this.#oldRows[row] as number)
   }
 
   /** An author's first cell is not ordinary, because a signed store begins the identity's share with it. */
@@ -186,35 +176,46 @@ export class Encoder {
   /** The cells of most names say all about their expiry. The others need their entry. */
   #addExpiry({ rows, expires, areEnded }: StillExpiries, i: number): void {
     const [expire = null, isEnded = false] = [expires[i], areEnded[i]]
-    const { kind, text } = this.still.names.at(rows[i] as number)
-    const name = this.#table.find(kind, text)
-    const isImplied = name !== undefined && name.twin === undefined && !isEnded && expire !== null &&
-      this.#latestExpires[name.row] === expire
-    if (name !== undefined) this.#hasExpiry[name.row] = 1
+    const { kind, text, row: oldRow } = this.still.names.at(rows[i] as number)
+    const row = this.#names.rowOf(oldRow)
+    const isImplied = row !== noRow && this.#names.twinOf(row) === noRow && !isEnded && expire !== null &&
+      this.#latestExpireOf(row) === expire
+    if (row !== noRow) this.#hasExpiry[row] = 1
     this.#steps += 1
     if (!isImplied) this.#addEntry([nameKey({ kind, text }), JSON.stringify(isEnded ? [expire] : expire)])
   }
 
-  /** Emits the table's last block of cells. */
+  #latestExpireOf(name: number): Expire {
+    const cells = this.#names.cellsOf(name)
+    this.#steps += cells.length / 8
+    return cells.reduce<Expire>((sofar, row) => latest(sofar, this.#cellAt(row).expire), null)
+  }
+
+  /** Emits the cells that were added since the last call, as one block. */
   #emitCells(): void {
-    const { used, author, authors, seq, seqs, names, nexts, parts, expires } = this.#table.cells.blocks.at(-1) as CellBlock
-    const indexOf = (one: Author | null): number => (this.#authors.get(one as Author) as AuthorSum).index
+    const [cells, names] = [this.#cells, this.#names]
+    const first = this.#cellCount - cells.length
+    const column = <Item>(read: (cell: Change) => Item): Item[] => dense(cells.length, (i) => read(cells[i] as Change))
+    const authors = column(({ author }) => (this.#authors.get(author) as AuthorSum).index)
+    const seqs = column((cell) => cell.seq)
+    const [author = 0, seq = 0] = [authors[0], seqs[0]]
     this.emit({
       type: 'cells',
-      used,
-      author: indexOf(author),
-      authors: authors && dense(used, (i) => indexOf(authors[i] ?? author)),
+      used: cells.length,
+      author,
+      authors: columnOf(authors, () => author),
       seq,
-      seqs: seqs && dense(used, (i) => seqs[i] ?? seq + i),
-      names,
-      nexts: nexts && dense(used, (i) => nexts[i] ?? noRow),
-      parts: parts && dense(used, (i) => parts[i] ?? ''),
-      expires: expires && dense(used, (i) => expires[i] ?? null),
+      seqs: columnOf(seqs, (i) => seq + i),
+      names: new Int32Array(column(({ name }) => names.rowOf(name.row))),
+      nexts: columnOf(dense(cells.length, (i) => names.nextOf(first + i)), () => noRow),
+      parts: columnOf(column(({ part }) => part), () => ''),
+      expires: columnOf(column(({ expire }) => expire), () => null),
       ...this.#bodies.endBlock(),
       special: this.#special,
       uncounted: this.#uncounted,
       seals: this.#seals
     })
+    this.#cells = []
     this.#special = []
     this.#uncounted = []
     this.#seals = null
@@ -230,31 +231,8 @@ export class Encoder {
   }
 
   #newIndex(author: Author | null): RankIndex<Change> {
-    return new RankIndex<Change>(this.#table.cells, author, () => {})
-  }
-
-  #emitNames(block: NameBlock, groups: ReadonlyMap<Group, number>): void {
-    const { used, texts, firsts, twins } = block
-    const indexAt = (i: number): number => groups.get(groupIn(block, i)) as number
-    const indexes: [number, Int32Array][] = []
-    block.indexes?.forEach((index, i) => {
-      if (index === null) return
-      indexes.push([i, Int32Array.from(index.all(), ({ row }) => row)])
-      this.#steps += index.size / 4
-    })
-    if (texts.strings !== null) texts.pack()
-    this.emit({
-      type: 'names',
-      used,
-      packed: texts.packed,
-      starts: texts.starts,
-      group: indexAt(0),
-      groups: block.groups && dense(used, indexAt),
-      firsts,
-      twins: twins && dense(used, (i) => twins[i] ?? noRow),
-      indexes
-    })
-    this.#steps += blockSteps + texts.packed.length / charsPerStep
+    // An index that only grows reads no cell.
+    return new RankIndex<Change>(this.still.names.cells, author, () => {})
   }
 }
 
@@ -269,11 +247,4 @@ function* byCell(changes: readonly Change[]): Generator<Change[], void, undefine
     group.push(change)
   }
   yield group
-}
-
-/** An array without holes. V8 serializes one with holes as a slow dictionary. */
-function dense<Item>(length: number, itemAt: (i: number) => Item): Item[] {
-  const items: Item[] = []
-  for (let i = 0; i < length; i += 1) items.push(itemAt(i))
-  return items
 }

@@ -16,6 +16,7 @@ import { crcAfter } from '../file/crc.js'
 import type { Position } from '../file/reading.js'
 import { Scan, type Bytes } from '../file/records.js'
 import type { Piece } from './pieces.js'
+import { releasable } from './releasable.js'
 
 export const imageName = 'journal.image'
 
@@ -122,7 +123,7 @@ export class ImageReader {
     } catch (cause) {
       throw new Error('it is damaged, or belongs to another journal', { cause })
     }
-    if (type === runType) return decrypted
+    if (type === runType) return releasable(decrypted)
     const deserializer = new (v8().Deserializer)(decrypted)
     deserializer.readHeader()
     return deserializer.readValue()

@@ -90,7 +90,7 @@ function loadCells(log: Log, piece: CellsPiece, authors: readonly Author[]): voi
   block.seq = piece.seq
   block.seqs = sized(piece.seqs, block)
   block.arrival = block.first + 1
-  block.names = piece.names
+  block.names.set(piece.names)
   block.nexts = sized(piece.nexts, block)
   block.parts = piece.parts
   block.expires = piece.expires
@@ -120,7 +120,7 @@ function loadNames(names: Names, pieces: readonly NamesPiece[], { groups, hasSer
     block.group = groups[piece.group] as Group
     block.groups = sized(piece.groups?.map((index) => groups[index] as Group) ?? null, block)
     block.id = names.made + 1
-    block.firsts = piece.firsts
+    block.firsts.set(piece.firsts)
     block.twins = sized(piece.twins, block)
     names.made += piece.used
     for (const [i, rows] of piece.indexes) (block.indexes ??= [])[i] = indexOf(names, rows)

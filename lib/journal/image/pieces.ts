@@ -112,3 +112,18 @@ export type SummaryPiece = {
   /** Whether no superseded cell was waiting to be dropped. */
   isTidy: boolean
 }
+
+/** The costs of emitting a block and its texts, in the steps of base/slices.ts. They include encrypting the piece. */
+export const [blockSteps, charsPerStep] = [200, 128]
+
+/** An array without holes. V8 serializes one with holes as a slow dictionary. */
+export function dense<Item>(length: number, itemAt: (i: number) => Item): Item[] {
+  const items: Item[] = []
+  for (let i = 0; i < length; i += 1) items.push(itemAt(i))
+  return items
+}
+
+/** A block has a column only if one of its items is not the usual one. */
+export function columnOf<Item>(items: Item[], usualAt: (i: number) => Item): Item[] | null {
+  return items.every((item, i) => item === usualAt(i)) ? null : items
+}

@@ -10,7 +10,7 @@ import { CellBlock } from '../../protocol/log/cells.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
 import { Texts } from '../../protocol/log/name-texts.js'
 import { NameBlock, Names } from '../../protocol/log/names.js'
-import { blockRows, type Block } from '../../protocol/log/rows.js'
+import { blockRows } from '../../protocol/log/rows.js'
 import { entriesOf, heldEntry } from '../../protocol/persistence/entries.js'
 import type { JournalWriter } from '../../protocol/persistence/writer.js'
 import type { Replica } from '../../protocol/replica/replica.js'
@@ -30,9 +30,9 @@ export type StillExpiries = { rows: number[]; expires: Expire[]; areEnded: boole
 export type StillWrites = Pick<UnconfirmedWrites, 'isOwn' | 'since' | 'publishedTo'> & { earlier: Change[] }
 
 export type Still = {
-  /** Read only the cells, and the kinds and texts of names. The copy has no expiries, indexes or hash table. */
+  /** Read only the changes in `rows`, and the kinds, texts and twins of names. The copy has nothing else. */
   readonly names: Names
-  /** The rows of the live cells, in order of arrival. */
+  /** The rows of the live cells, in order of arrival. The encoder overwrites them. */
   readonly rows: Int32Array
   /** The log's latest arrival. */
   readonly end: number
@@ -48,6 +48,9 @@ export type Still = {
   /** Whether no superseded cell is waiting to be dropped. */
   readonly isTidy: boolean
 }
+
+/** The fields of a block of cells that no image needs. */
+const unreadFields: ReadonlySet<string> = new Set<keyof CellBlock>(['free', 'origins', 'nexts'])
 
 /** Call it only when the journal is about to hold exactly the host's present state. */
 export function stillOf(replica: Replica, writer: JournalWriter, scopes: readonly Scope[]): Still {
@@ -95,25 +98,26 @@ function rowsByArrival({ log }: Replica): Int32Array {
 function copyOfNames(names: Names): Names {
   const copy = new Names(names.key)
   for (const block of names.cells.blocks) copy.cells.blocks.push(copyOfCells(block))
-  for (const block of names.blocks) {
-    const texts = Object.assign(new Texts(), block.texts, { strings: block.texts.strings?.slice() ?? null })
-    copy.blocks.push(Object.assign(copyInto(new NameBlock(block.first, 0), block), { texts, expiries: null, indexes: null }))
+  for (const { first, texts, group, groups, twins } of names.blocks) {
+    copy.blocks.push(Object.assign(new NameBlock(first, 0), {
+      texts: Object.assign(new Texts(), texts, { strings: texts.strings?.slice() ?? null }),
+      group,
+      groups: groups?.slice() ?? null,
+      twins: twins?.slice() ?? null
+    }))
   }
   return copy
-}
-
-function copyOfCells(block: CellBlock): CellBlock {
-  const copy = copyInto(new CellBlock(block.first, 0), block)
-  return Object.assign(copy, { frozen: block.frozen instanceof FrozenBlock ? block.frozen.copyFor(copy) : null })
 }
 
 /** Finds the columns automatically, so that a new one cannot be forgotten. */
-function copyInto<B extends Block>(copy: B, block: B): B {
+function copyOfCells(block: CellBlock): CellBlock {
+  const copy = new CellBlock(block.first, 0)
   for (const [field, value] of Object.entries(block) as [string, unknown][]) {
-    const isColumn = Array.isArray(value) || value instanceof Int32Array
-    Reflect.set(copy, field, isColumn ? value.slice() : value)
+    // `instanceof` would miss a typed array of another realm, as under Jest.
+    const isColumn = Array.isArray(value) || ArrayBuffer.isView(value)
+    if (!unreadFields.has(field)) Reflect.set(copy, field, isColumn ? (value as unknown[]).slice() : value)
   }
-  return copy
+  return Object.assign(copy, { frozen: block.frozen instanceof FrozenBlock ? block.frozen.shareWith(copy) : null })
 }
 
 function expiriesOf({ first, expiries }: NameBlock): StillExpiries {

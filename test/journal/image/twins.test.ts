@@ -53,7 +53,7 @@ const bugs: [name: string, seed: number, right: RegExp, wrong: string][] = [
   ['earlier contents are left out', alone, /earlier: \[\.\.\.\w+\.everyEarlier\(\)\]/, 'earlier: []'],
   ['removals count as ordinary cells', signed, /seals === null \|\| !isRemoval\(/, 'seals === null || Boolean('],
   ['cells lose their place in a seal', signed, /\.places\.push\(seals\w*\.places\[row\]\)/, '.places.push(0)'],
-  ['the still reads the bodies of the running host', 21, /\.frozen\.copyFor\(\w+\)/, '.frozen'],
+  ['the still reads the bodies of the running host', 21, /\.frozen\.shareWith\(\w+\)/, '.frozen'],
   ['no name is tidied', signed, /new Set\(\[\.\.\.this\.#shrunk, \.\.\.this\.#changedNames\(\)\]\)/, '[]'],
   ['a list keeps the rows of the tail out', unsigned, /\.unsorted, \.\.\.this\.#changedNames\(\)/, '.unsorted'],
   ['a list keeps the keys of hidden rows', signed, /hidden\w*\.size === 0 \|\| !/, 'true || !'],
