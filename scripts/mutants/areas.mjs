@@ -31,7 +31,7 @@ export const areas = {
   },
   // What a journal writes and restores, and when a write counts as stored.
   journal: {
-    sources: ['lib/journal/file/', 'lib/protocol/persistence/'],
+    sources: ['lib/journal/file/', 'lib/journal/image/', 'lib/protocol/persistence/'],
     tests: ['test/journal/', 'test/protocol/lives/', 'test/protocol/persistence/']
   },
   // When a room is saved, and may close.

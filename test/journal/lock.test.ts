@@ -4,7 +4,8 @@
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import fs, { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import { mock } from 'node:test'
 import { Worker } from 'node:worker_threads'
@@ -223,6 +224,7 @@ test(
     t.equal(await rejected(former.settled({ disk: true })), 'ERR_LOCKED')
     t.match(String(replicaOf(former).writer?.failure), /process \d+ has taken it over.*Restart this host/)
     t.equal(thrown(() => former.counter('x').increment()), 'ERR_DISK', 'it takes no more writes')
+    t.throws(() => former.counter('x').increment(), /has taken it over.*Restart this host/, 'and says that waiting does not help')
     t.ok(await rejected(former.close()).then(() => existsSync(join(path, 'lock'))), 'the lock of the new owner stays')
     next.counter('x').increment(1_000)
     await next.settled({ disk: true })
@@ -232,6 +234,46 @@ test(
     await third.close()
   }
 )
+
+test(
+  'touches no file of the new owner when it finds at its close that the lock is lost',
+  notOnWindows('replaces no open file'),
+  async (t) => {
+    const path = folder()
+    // A suspended process runs no timers.
+    const timers = mock.method(realTime, 'after', () => () => {})
+    const opening = openJournal(path)
+    timers.mock.restore()
+    const former = await opening
+    former.source = { size: 1, entries: () => [['a', '1']] }
+    await write(former, [['a', '1']])
+    rmSync(join(path, 'journal'))
+    // The new owner has replaced the journal, and is compacting it.
+    const files = { journal: 'its journal', 'journal.new': 'its next journal', lock: foreign }
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(path, name), text)
+    t.equal(await rejected(close(former)), 'ERR_LOCKED')
+    t.deepEqual(Object.fromEntries(readdirSync(path).map((name) => [name, readFileSync(join(path, name), 'utf8')])), files)
+  }
+)
+
+test('leaves the lock to another process when that is faster in replacing a stale one', (t) => {
+  const winner = nameOwner().replace(/^\d+ \S+ (\S+) .*/, `${process.ppid} - $1`)
+  const path = locked(foreign, 60_000)
+  const { renameSync } = fs
+  const renames = mock.method(fs, 'renameSync', (from: string, to: string) => {
+    // This process has judged the lock stale, and is about to move it away.
+    if (renames.mock.callCount() === 0) writeFileSync(from, winner)
+    renameSync(from, to)
+  })
+  syncBuiltinESMExports()
+  const { code, lock } = taken(path)
+  renames.mock.restore()
+  syncBuiltinESMExports()
+  lock?.free()
+  t.deepEqual([code, readdirSync(path)], ['ERR_LOCKED', ['lock']])
+  t.equal(readFileSync(join(path, 'lock'), 'utf8'), winner)
+  t.end()
+})
 
 test('refuses all writes when its lock file was removed', async (t) => {
   const path = folder()

@@ -1,6 +1,7 @@
 /**
  * Tests that deleted, cleared and expired values leave the journal file, in virtual time.
  */
+import { mock } from 'node:test'
 import test from 'tape'
 import { link, type Store } from '../../index.js'
 import { limits } from '../../lib/base/limits.js'
@@ -105,6 +106,23 @@ test('removes the value from the file when it expires, also while the host is do
     await machine.run(overMs + scrubMs)
     t.deepEqual([had, machine.hasSecret], [true, false])
   }
+})
+
+test('tries again to remove the value from the file when the first try fails', async (t) => {
+  const machine = new Machine()
+  write(machine.store)
+  await machine.run(100)
+  remove(machine.store)
+  await machine.run(100)
+  // Only a compaction opens a file now, so the host's own writes go on.
+  const opens = mock.method(machine.disk, 'open', () => {
+    throw new Error('EMFILE: too many open files')
+  })
+  await machine.run(scrubMs)
+  t.deepEqual([opens.mock.callCount(), machine.hasSecret], [1, true])
+  opens.mock.restore()
+  await machine.run(scrubMs)
+  t.notOk(machine.hasSecret)
 })
 
 test('rewrites the file once for many values, and never when none has ended', async (t) => {

@@ -1,0 +1,12 @@
+/**
+ * Builds the error of a write that is refused because the journal has failed.
+ */
+import { GossipError, isGossipError } from '../../base/errors.js'
+
+/** Waiting does not bring back a lost lock, so that failure's own advice is passed on. */
+export function unwritableError(host: string, cause: unknown): GossipError {
+  const rest = isGossipError(cause) && cause.code === 'ERR_LOCKED'
+    ? `without its lock; nothing was changed. ${cause.message}`
+    : '(see cause); nothing was changed. Write again after the event "writable".'
+  return new GossipError('ERR_DISK', `the journal of "${host}" cannot be written ${rest}`, { cause })
+}
