@@ -62,5 +62,8 @@ export function doubtAfter(
 /** Refuses a journal that a store has used: a second store would load nothing from it. */
 export function checkUnused({ source }: Journal): void {
   if (source === null) return
-  throw new GossipError('ERR_OPTION', 'another store has or had this journal; nothing was changed. Open the journal again.')
+  throw new GossipError(
+    'ERR_OPTION',
+    'this journal was passed to another store before; nothing was changed. Open the journal anew for each store.'
+  )
 }

@@ -16,7 +16,7 @@ export type Release = () => Promise<void> | void
 
 /** @throws GossipError `ERR_OPTION` in a page from plain HTTP. */
 export function webLocks(): Locks {
-  if (navigator.locks === undefined) throw misuse('a journal needs HTTPS or localhost')
+  if (navigator.locks === undefined) throw misuse('a journal works only in a page that is served over HTTPS, or from localhost')
   return navigator.locks
 }
 

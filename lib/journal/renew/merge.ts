@@ -105,5 +105,8 @@ function unconfirmedIn({ unconfirmed }: Replica): Author[] {
 }
 
 function refusedChange(folder: string, code: string): Error {
-  return refusal(`a change in ${folder} was refused as ${code}`, 'Use the version and the numbers with which it was written.')
+  return refusal(
+    `a change in ${folder} was refused as ${code}`,
+    'Renew with the version of pull-gossip, and the option numbers, that wrote it.'
+  )
 }
