@@ -6,10 +6,11 @@
  * after it, and spoils no later one.
  */
 import { createHash } from 'node:crypto'
-import { open, stat, type FileHandle } from 'node:fs/promises'
+import { open, type FileHandle } from 'node:fs/promises'
 import { join, resolve } from 'node:path'
 import { GossipError, isGossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
+import { adopt } from '../journal/file/access.js'
 import { Folder, makeFolder } from '../journal/file/folder.js'
 import { withHome } from '../journal/home.js'
 import { remedyOf } from '../journal/remedy.js'
@@ -69,11 +70,7 @@ export class AdmissionFile implements AdmissionStorage {
   }
 
   async #write(file: FileHandle, index: number, record: string): Promise<void> {
-    if (index === 0 && process.getuid?.() === 0) {
-      // After a command under sudo, the pub's user must own the file. Some file systems have no owners.
-      const { uid, gid } = await stat(this.#folder)
-      await file.chown(uid, gid).catch(ignore)
-    }
+    if (index === 0) adopt(file.fd, this.#folder)
     await file.appendFile(`\n${lineOf(index, record)}\n`)
     await file.sync()
   }

@@ -5,6 +5,7 @@
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { dirname, join } from 'node:path'
+import { mock } from 'node:test'
 import test from 'tape'
 import { isSameFile } from '../../lib/journal/file/identity.js'
 import { all, close, rejected, write } from './places.js'
@@ -44,6 +45,7 @@ fs.fstatSync = ((fd: number, options?: fs.StatOptions) => {
 }) as typeof fs.fstatSync
 syncBuiltinESMExports()
 const { createStore } = await import('../../index.js')
+const { Folder } = await import('../../lib/journal/file/folder.js')
 const { openJournal } = await import('../../lib/journal/index.js')
 
 test('works and keeps its lock when the file system has no hard links and no folder sync', async (t) => {
@@ -85,6 +87,19 @@ test('syncs the names of new folders before it writes into them', {
   synced.length = 0
   await openJournal(path).then(close)
   t.deepEqual(synced, [], 'once')
+})
+
+test('counts free space in fragments when Node reports their size, as Docker Desktop needs', (t) => {
+  const freeWith = (sizes: object): number | null => {
+    const statfs = mock.method(fs, 'statfsSync', () => ({ blocks: 100, bavail: 10, ...sizes }))
+    syncBuiltinESMExports()
+    const free = new Folder(root).free()
+    statfs.mock.restore()
+    syncBuiltinESMExports()
+    return free
+  }
+  t.deepEqual([freeWith({ bsize: 1 << 20, frsize: 4_096 }), freeWith({ bsize: 512 })], [40_960, 5_120])
+  t.end()
 })
 
 test('recognises a file when its device, inode or birth time is unstable, and detects a copy', (t) => {

@@ -6,11 +6,16 @@
  */
 import type { Bytes } from './records.js'
 
+export const journalName = 'journal'
+
 export interface Disk {
   /** Opens a file for reading; null if it does not exist. The caller must close it. */
   reader(name: string): DiskReader | null
-  /** Opens a file for writing. With `fresh`, the file is created or emptied. */
-  open(name: string, fresh: boolean): DiskFile
+  /**
+   * Opens a file for writing. With `fresh`, the file must not exist, and is created with the owner and
+   * mode of the file `like`, if there is one.
+   */
+  open(name: string, fresh: boolean, like?: string): DiskFile
   /** Renames a file, replacing `to`, on which no operation may be running. */
   rename(from: string, to: string): void
   /** Makes a hard link, replacing `to`. */

@@ -21,10 +21,12 @@ import {
   rmSync,
   statfsSync,
   statSync,
-  write
+  write,
+  type StatsFs
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
+import { createLike, handOverFolder } from './access.js'
 import { FileReplaced, type Disk, type DiskFile, type DiskReader } from './disk.js'
 import { retryHeldSync } from './held.js'
 import { birthOf, type Times } from './identity.js'
@@ -37,9 +39,9 @@ const [dataSync, fullSync] = [promisify(fdatasync), promisify(fsync)]
  */
 const unsyncable = new Set(['EINVAL', 'EPERM', 'EACCES', 'EISDIR', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP'])
 
-/** Creates a folder and its missing parents, and syncs their names to the disk. */
+/** Creates a folder and its missing parents, and syncs their names to the disk. Root gives each to the owner of its parent. */
 export function makeFolder(path: string): void {
-  const first = makeAll(resolve(path))
+  const first = makeAll(resolve(path), undefined, handOverFolder)
   if (first === null || process.platform === 'win32') return
   for (let made = resolve(path); made.length >= first.length; made = dirname(made)) {
     try {
@@ -62,11 +64,12 @@ export function makeFolder(path: string): void {
  * Node's `recursive` loops forever on file systems that refuse new folders with ENOENT, as
  * automounters do.
  */
-export function makeAll(path: string, mode?: number): string | null {
+export function makeAll(path: string, mode?: number, onMade?: (path: string) => void): string | null {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return null
-  const first = dirname(path) === path ? null : makeAll(dirname(path), mode)
+  const first = dirname(path) === path ? null : makeAll(dirname(path), mode, onMade)
   try {
     mkdirSync(path, { mode })
+    onMade?.(path)
   } catch (error) {
     // Another process may have created it meanwhile.
     const found = statSync(path, { throwIfNoEntry: false })
@@ -89,7 +92,8 @@ export class Folder implements Disk {
   /** The files that were opened for writing, by their current names. */
   private readonly files = new Map<string, FolderFile>()
 
-  constructor(private readonly path: string) {}
+  /** @param modelFolder where `open` looks for the file `like` */
+  constructor(private readonly path: string, private readonly modelFolder = path) {}
 
   reader(name: string): DiskReader | null {
     try {
@@ -104,8 +108,9 @@ export class Folder implements Disk {
     }
   }
 
-  open(name: string, fresh: boolean): DiskFile {
-    const fd = retryHeldSync(() => openSync(this.in(name), fresh ? 'w' : 'r+'))
+  open(name: string, fresh: boolean, like?: string): DiskFile {
+    const model = like && join(this.modelFolder, like)
+    const fd = retryHeldSync(() => (fresh ? createLike(this.in(name), model) : openSync(this.in(name), 'r+')))
     try {
       // A new file is unchanged, so its birth time is right even if it is really the change time.
       const birth = birthOf(fstatSync(fd, { bigint: true }), () => (fresh ? null : this.times()))
@@ -176,9 +181,10 @@ export class Folder implements Disk {
 
   free(): number | null {
     try {
-      const { blocks, bavail, bsize } = statfsSync(this.path)
+      // The unit is `frsize`, which older versions of Node lack. `bsize` is larger on Docker Desktop's mounts.
+      const { blocks, bavail, bsize, frsize }: StatsFs & { frsize?: number } = statfsSync(this.path)
       // Some file systems report no size.
-      return blocks === 0 ? null : bavail * bsize
+      return blocks === 0 ? null : bavail * (frsize || bsize)
     } catch {
       return null
     }

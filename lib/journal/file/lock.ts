@@ -25,9 +25,10 @@ import {
   writeSync
 } from 'node:fs'
 import { devNull } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { GossipError } from '../../base/errors.js'
 import { realTime } from '../../base/time.js'
+import { adopt } from './access.js'
 import { isHeld, retryHeldSync } from './held.js'
 import { isAlive, isRenewed, nameOwner, ownerOf } from './owner.js'
 
@@ -284,7 +285,14 @@ function create(path: string, text: string): Found | null {
 /** Writes a file. Returns the error if the disk is full, and throws other errors. */
 function fill(path: string, text: string): Error | null {
   try {
-    writeFileSync(path, text)
+    const file = openSync(path, 'w')
+    try {
+      // If a command under sudo is killed, the service must still be able to read its lock.
+      adopt(file, dirname(path))
+      writeFileSync(file, text)
+    } finally {
+      closeSync(file)
+    }
     return null
   } catch (error) {
     if (['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '')) return error as Error

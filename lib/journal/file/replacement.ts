@@ -4,7 +4,7 @@
  */
 import type { Source } from '../../protocol/persistence/journal.js'
 import { Appender } from './appender.js'
-import type { Disk } from './disk.js'
+import { journalName, type Disk } from './disk.js'
 import { Records } from './records.js'
 
 export const replacementName = 'journal.new'
@@ -33,7 +33,7 @@ export class Replacement {
 
   constructor(private readonly disk: Disk, hasCrc = false) {
     disk.remove(replacementName)
-    this.file = new Appender(disk.open(replacementName, true))
+    this.file = new Appender(disk.open(replacementName, true, journalName))
     if (hasCrc) this.file.keepCrc(0)
   }
 

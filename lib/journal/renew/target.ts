@@ -9,15 +9,17 @@ import { basename, dirname, join, resolve, sep } from 'node:path'
 import { isGossipError } from '../../base/errors.js'
 import { promiseOf } from '../../host/core/journal-closer.js'
 import type { Journal, Source } from '../../protocol/persistence/journal.js'
+import { handOverFolder } from '../file/access.js'
 import { replacementName } from '../file/replacement.js'
-import { openJournal } from '../open.js'
+import { openLocked } from '../open.js'
 import { refusal } from './old-journal.js'
 
 export class Target {
   private constructor(private readonly folder: string, private readonly journal: Journal, private readonly isNew: boolean) {}
 
   /**
-   * Creates and locks the folder. `given` are the folders of the old journals.
+   * Creates and locks the folder. `given` are the folders of the old journals. The new journal, and
+   * a new folder, get the owner and mode of the first.
    *
    * @throws GossipError `ERR_JOURNAL` if it is not empty, or lies in one of those; `ERR_LOCKED`, `ERR_DISK`.
    */
@@ -31,7 +33,9 @@ export class Target {
       throw refusal(`the target ${folder} is a file, or a link that leads to no folder`, 'Choose a new folder.')
     }
     if (!isNew) checkEmpty(folder)
-    const target = new Target(folder, await openJournal(folder, { durable: 'sync', image: false, waitMs: 0 }), isNew)
+    const { journal } = await openLocked(folder, { durable: 'sync', image: false, waitMs: 0 }, given[0])
+    if (isNew) handOverFolder(folder, given[0])
+    const target = new Target(folder, journal, isNew)
     try {
       // Another renewal may have ended while this one waited for the lock.
       checkEmpty(folder)
