@@ -15,6 +15,7 @@ import { bootOf } from './file/owner.js'
 import { hasTilde, withHome } from './home.js'
 import { sourcesHash } from './image/build.js'
 import { ImageKeeper } from './image/keeper.js'
+import { measureMemory } from './image/memory.js'
 import { PacedSchedule } from './image/schedule.js'
 import { remedyOf } from './remedy.js'
 
@@ -73,12 +74,13 @@ export async function openJournal(folder: string, options: JournalOptions = {}):
 export type Locked = { journal: Journal; lock: Lock; folder: string }
 
 /**
- * `openJournal` for a caller that keeps more files under the journal's lock.
+ * `openJournal` for a caller that keeps more files under the journal's lock. With `modelFolder`,
+ * the journal gets the owner and mode of the one in that folder.
  *
  * @internal
  */
-export async function openLocked(folder: string, options: JournalOptions): Promise<Locked> {
-  const opening = open(folder, options)
+export async function openLocked(folder: string, options: JournalOptions, modelFolder?: string): Promise<Locked> {
+  const opening = open(folder, options, modelFolder)
   let step = opening.next()
   for (; step.done !== true; step = opening.next()) {
     const ms = step.value
@@ -100,7 +102,7 @@ export function journalIn(folder: string, options: JournalOptions = {}): Journal
 }
 
 /** Opens a journal. Yields the milliseconds that the caller must wait before the next step. */
-function* open(given: string, options: JournalOptions): Generator<number, Locked, undefined> {
+function* open(given: string, options: JournalOptions, modelFolder?: string): Generator<number, Locked, undefined> {
   checkKeys(options, ['durable', 'image', 'limits', 'waitMs'], 'openJournal')
   const { durable = 'batch', image = true, limits, waitMs = waitMsDefault } = options
   if (typeof given !== 'string' || given === '') {
@@ -124,8 +126,15 @@ function* open(given: string, options: JournalOptions): Generator<number, Locked
     makeFolder(folder)
     const lock = yield* Lock.take(folder, waitMs)
     try {
-      const disk = new Folder(folder)
-      const images = new ImageKeeper(disk, { isOn: image, build: sourcesHash(), schedule: new PacedSchedule(realTime) })
+      const disk = new Folder(folder, modelFolder)
+      const images = new ImageKeeper(disk, {
+        isOn: image,
+        build: sourcesHash(),
+        schedule: new PacedSchedule(realTime),
+        memory: measureMemory,
+        onOff: (reason) =>
+          process.emitWarning(`the journal in ${folder} gets no image, so restarts are slow: ${reason}.`, 'PullGossipWarning')
+      })
       const journal = new FileJournal(disk, { durable, boot: bootOf(), limits: bounds, after: realTime.after, lock, images })
       lock.onLost = (error) => journal.onFault?.(error)
       journal.onClose = () => lock.free()

@@ -12,8 +12,15 @@ import { imageName, ImageWriter, newKey, partName, type Tie } from './image-file
 import type { Emit, Piece } from './pieces.js'
 import type { Still } from './still.js'
 
-/** Gets the tie of an image that is in place, or the reason why none was written. */
-type OnEnd = (outcome: Tie | Error) => void
+export type DraftOptions = {
+  kinds: Kinds
+  fingerprint: Pick<Tie, 'build' | 'options'>
+  takeStill(): Still
+  /** Called at each pause. A reason ends the work. */
+  whyShort(): string | null
+  /** Gets the tie of an image that is in place, or the reason why none was written. */
+  onEnd(outcome: Tie | Error): void
+}
 
 export class Draft implements ImageDraft {
   readonly key = newKey()
@@ -21,25 +28,40 @@ export class Draft implements ImageDraft {
   #whyGivenUp: string | null = null
   /** Null until `write` is called. It never rejects. */
   writing: Promise<void> | null = null
+  readonly #file: ImageWriter
+  readonly #still: Still
 
-  constructor(
-    private readonly disk: Disk,
-    private readonly kinds: Kinds,
-    private readonly still: Still,
-    private readonly fingerprint: Pick<Tie, 'build' | 'options'>,
-    private readonly onEnd: OnEnd
-  ) {}
+  /** Call `write` or `drop` afterwards. The file comes before the still, so that it shows a crash in either (crashes.ts). */
+  constructor(private readonly disk: Disk, private readonly options: DraftOptions) {
+    this.#file = new ImageWriter(disk, this.key)
+    try {
+      this.#still = options.takeStill()
+    } catch (error) {
+      this.drop()
+      throw error
+    }
+  }
 
   get isCurrent(): boolean {
     return this.#whyGivenUp === null
   }
 
   write(position: Position, crc: number): void {
-    const tie = { ...this.fingerprint, position, crc }
-    this.writing = this.#writeFile(tie).then(() => this.onEnd(tie), (error: unknown) => {
+    const tie = { ...this.options.fingerprint, position, crc }
+    this.writing = this.#writeFile(tie).then(() => this.options.onEnd(tie), (error: unknown) => {
       removeQuietly(this.disk, partName)
-      this.onEnd(error instanceof Error ? error : new Error(String(error)))
+      this.options.onEnd(error instanceof Error ? error : new Error(String(error)))
     })
+  }
+
+  /** Removes the file of a draft that is never written. */
+  drop(): void {
+    try {
+      this.#file.close()
+    } catch {
+      // The file is empty, so nothing is lost.
+    }
+    removeQuietly(this.disk, partName)
   }
 
   /** Ends the work at its next pause. */
@@ -48,7 +70,7 @@ export class Draft implements ImageDraft {
   }
 
   async #writeFile(tie: Tie): Promise<void> {
-    const file = new ImageWriter(this.disk, this.key)
+    const file = this.#file
     try {
       await file.begin(tie)
       await this.#writePieces(file)
@@ -71,13 +93,20 @@ export class Draft implements ImageDraft {
       this.#checkCurrent()
     }
     let steps = 0
-    for (const cost of new Encoder(this.kinds, this.still, unforeseenKey(), emit).run()) {
+    for (const cost of new Encoder(this.options.kinds, this.#still, unforeseenKey(), emit).run()) {
       steps += cost
       if (steps < sliceSteps) continue
       steps = 0
       await flush()
+      this.#checkMemory()
     }
     await flush()
+  }
+
+  /** The app may need more meanwhile, and the still keeps each value that is overwritten. */
+  #checkMemory(): void {
+    const reason = this.options.whyShort()
+    if (reason !== null) throw new Error(reason)
   }
 
   #checkCurrent(): void {

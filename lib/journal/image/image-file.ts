@@ -11,7 +11,7 @@
  * Each image has a new key, which only a record `s` of the journal holds. Every compaction drops that
  * record, also in releases that know no images. So deleted values cannot be read from a leftover image.
  */
-import type { Disk, DiskFile } from '../file/disk.js'
+import { journalName, type Disk, type DiskFile } from '../file/disk.js'
 import { crcAfter } from '../file/crc.js'
 import type { Position } from '../file/reading.js'
 import { Scan, type Bytes } from '../file/records.js'
@@ -44,14 +44,24 @@ export function newKey(): string {
   return crypto().randomBytes(32).toString('hex')
 }
 
-/** Writes `partName`. All methods throw or reject with the system's error. */
+/** Bun has only a stub of V8's serializer, which throws. */
+export function hasSerializer(): boolean {
+  try {
+    new (v8().Serializer)().writeHeader()
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Writes `partName`, with the journal's owner and mode. All methods throw or reject with the system's error. */
 export class ImageWriter {
   readonly #file: DiskFile
   #at = 0
 
   constructor(disk: Disk, private readonly key: string) {
     disk.remove(partName)
-    this.#file = disk.open(partName, true)
+    this.#file = disk.open(partName, true, journalName)
   }
 
   async begin(tie: Tie): Promise<void> {

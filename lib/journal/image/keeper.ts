@@ -9,6 +9,8 @@
  *    that batch directly. So the image says what the journal says up to the key.
  * 4. A compaction first removes the image, and drops its key. Deleted values leave with it.
  * 5. No failure of an image reaches the store. Only `debug` hears of it.
+ * 6. An image must not end a process that would run without it: none is written when memory is short
+ *    (memory.ts), or after a crash during an image (crashes.ts).
  */
 import { isGossipError } from '../../base/errors.js'
 import { trace } from '../../base/trace.js'
@@ -23,10 +25,12 @@ import type { ImageDraft, Images, Tail } from '../file/images.js'
 import { watched } from '../file/reading.js'
 import type { Bytes } from '../file/records.js'
 import { commonKinds, decodeOthers } from './bodies.js'
+import { crashedName, reviewCrashes, whyOff } from './crashes.js'
 import { Draft, removeQuietly } from './draft.js'
 import type { Scope } from './encode-keys.js'
-import { crcOfRange, imageName, ImageReader, partName, type Content, type Tie } from './image-file.js'
+import { crcOfRange, hasSerializer, imageName, ImageReader, partName, type Content, type Tie } from './image-file.js'
 import { loadImage } from './load.js'
+import { whyShort, type Memory } from './memory.js'
 import type { Extent, Schedule } from './schedule.js'
 import type { Shortcuts } from './shortcuts.js'
 import { stillOf } from './still.js'
@@ -40,6 +44,10 @@ export type ImageKeeperOptions = {
   /** Identifies the running code; null if that is unknown. */
   build: string | null
   schedule: Schedule
+  /** Measures the process. Default: there is always enough. */
+  memory?: () => Memory
+  /** Called with the reason if no process writes an image until the operator acts. */
+  onOff?: (reason: string) => void
 }
 
 type Host = { replica: Replica; fingerprint: Pick<Tie, 'build' | 'options'> }
@@ -61,6 +69,8 @@ export class ImageKeeper implements Images {
   #isAsked = false
   /** Whether the folder may have files of an earlier process that are of no use. */
   #hasLeftovers = true
+  /** Why this process writes no image after a crash; null if it may. Known once the leftovers are removed. */
+  #whyBarred: string | null = null
   #bytesUntilSpaceCheck = 0
   #isClosing = false
 
@@ -170,8 +180,13 @@ export class ImageKeeper implements Images {
     this.#shortcuts = null
     if (!this.#isClosing) this.options.schedule.rest(extent)
     try {
-      const still = stillOf(replica, writer, this.#scopes)
-      this.#draft = new Draft(this.disk, replica, still, fingerprint, (outcome) => this.#endDraft(outcome))
+      this.#draft = new Draft(this.disk, {
+        kinds: replica,
+        fingerprint,
+        takeStill: () => stillOf(replica, writer, this.#scopes),
+        whyShort: () => this.#whyShort(null),
+        onEnd: (outcome) => this.#endDraft(outcome)
+      })
       return this.#draft
     } catch (error) {
       this.#trace('wrote no image', String(error))
@@ -182,14 +197,17 @@ export class ImageKeeper implements Images {
   #endDraft(outcome: Tie | Error): void {
     const isKept = !(outcome instanceof Error) && this.#draft?.isCurrent === true
     this.#draft = null
-    if (isKept) this.#tie = outcome
+    if (isKept) {
+      this.#tie = outcome
+      removeQuietly(this.disk, crashedName)
+    }
     if (outcome instanceof Error) this.#trace('wrote no image', outcome.message)
     else this.#trace('wrote an image', { journalBytes: outcome.position.wholeBytes })
     this.#review()
   }
 
   makeSpace(bytes: number): void {
-    if (this.#hasLeftovers) this.#removeLeftovers()
+    this.#removeLeftovers()
     this.#bytesUntilSpaceCheck -= bytes
     if (this.#bytesUntilSpaceCheck > 0 || (this.#tie === null && this.#draft === null)) return
     this.#bytesUntilSpaceCheck = spaceCheckBytes
@@ -199,20 +217,27 @@ export class ImageKeeper implements Images {
 
   /** This waits for the first write, because a store that refuses the journal must change nothing. */
   #removeLeftovers(): void {
+    if (!this.#hasLeftovers) return
     this.#hasLeftovers = false
+    if (this.isActive) this.#whyBarred = reviewCrashes(this.disk)
+    if (this.#whyBarred === whyOff) this.options.onOff?.(whyOff)
     removeQuietly(this.disk, partName)
     if (this.#tie === null) removeQuietly(this.disk, imageName)
   }
 
   afterWrite(error: Error | null): void {
     // The batch has failed, or went to a new file, so the draft's key was not stored.
-    if (this.#draft?.writing === null) this.#draft = null
+    if (this.#draft?.writing === null) {
+      this.#draft.drop()
+      this.#draft = null
+    }
     // The disk may be full, and the retry can use the image's space.
     if (isGossipError(error) && error.code === 'ERR_DISK') this.discard('a write has failed')
     else this.#review()
   }
 
   discard(reason: string): void {
+    this.#removeLeftovers()
     if (this.#tie !== null) this.#trace('removes its image', reason)
     this.#tie = null
     this.#isAsked = false
@@ -250,15 +275,34 @@ export class ImageKeeper implements Images {
   #ask(extent: Extent): void {
     const writer = this.#writer
     if (writer === null || writer.failure !== null) return
-    // A compaction must still fit beside the image.
-    if (!this.#hasSpace(2 * extent.bytes + 2 * spaceCheckBytes)) {
-      this.#trace('wrote no image', 'the disk is nearly full')
+    this.#removeLeftovers()
+    const reason = this.#whyNotNow(extent)
+    if (reason !== null) {
+      this.#trace('wrote no image', reason)
       if (!this.#isClosing) this.options.schedule.rest(extent)
       return
     }
     this.#isAsked = true
     // This makes the writer build a batch, even if the host is idle.
     writer.keepOwner()
+  }
+
+  #whyNotNow(extent: Extent): string | null {
+    if (this.#whyBarred !== null) return this.#whyBarred
+    if (!hasSerializer()) return 'this runtime lacks v8.Serializer'
+    // A compaction must still fit beside the image.
+    if (!this.#hasSpace(2 * extent.bytes + 2 * spaceCheckBytes)) return 'the disk is nearly full'
+    return this.#whyShort(extent)
+  }
+
+  #whyShort(extent: Extent | null): string | null {
+    try {
+      const memory = this.options.memory?.()
+      return memory === undefined ? null : whyShort(memory, extent)
+    } catch (error) {
+      // On Linux this reads files, which fails when connections use all descriptors.
+      return `the memory cannot be measured: ${reasonOf(error)}`
+    }
   }
 
   get #writer(): JournalWriter | null {

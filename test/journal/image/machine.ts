@@ -12,7 +12,7 @@ import { Chance } from '../../../lib/sim/chance.js'
 import { FaultyDisk } from '../../../lib/sim/disk.js'
 import { Clock } from '../../support/clock.js'
 
-export const imageName = 'journal.image'
+export const [imageName, partName] = ['journal.image', 'journal.image.part']
 
 /** Brings an image of any size when a test asks for it, and at no other time. */
 export class AskedSchedule implements Schedule {
@@ -94,6 +94,23 @@ export class Machine {
       await this.run(1_000)
     }
     return promise
+  }
+
+  /** Calls `act` in each later image, after the still was taken and before it is encoded. */
+  duringImage(act: () => void): void {
+    const { disk } = this
+    const open = disk.open.bind(disk)
+    disk.open = (name, isFresh) => {
+      const file = open(name, isFresh)
+      const write = file.write.bind(file)
+      if (name === partName) {
+        file.write = (bytes, at) => {
+          if (at === 0) act()
+          return write(bytes, at)
+        }
+      }
+      return file
+    }
   }
 
   async writeImage(): Promise<void> {

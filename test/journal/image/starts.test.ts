@@ -263,14 +263,10 @@ test('a compaction ends an image that is being written, and leaves no key for it
   const { machine } = await killedHost({}, (store) => fill(store, 3_000, 'many'))
   const { disk } = machine
   const store = start(machine)
-  const open = disk.open.bind(disk)
-  disk.open = (name, isFresh) => {
-    if (name.endsWith('.part')) {
-      store.delete({ kind: 'register', name: 'value/1' })
-      store.compact().catch(() => {})
-    }
-    return open(name, isFresh)
-  }
+  machine.duringImage(() => {
+    store.delete({ kind: 'register', name: 'value/1' })
+    store.compact().catch(() => {})
+  })
   await machine.writeImage()
   t.deepEqual([disk.read(imageName), disk.read(`${imageName}.part`)], [null, null])
   t.notOk(Buffer.from(bytesOf(machine, 'journal')).includes('imageKey'))
@@ -293,6 +289,34 @@ test('a deleted value leaves the disk after a start from an image, wherever a cl
     if (Buffer.from(bytesOf(machine, 'journal')).includes('hush-hush')) t.fail(`the value stays after ${ticks} ticks`)
   }
   t.ok(imagedStarts > 0, `${imagedStarts} starts from an image`)
+})
+
+test('an image has the values of its moment when they are read and overwritten while it is written', async (t) => {
+  const valueOf = (i: number): string => String(i).padEnd(2_000, 'x')
+  const { machine } = await killedHost({}, (store) => {
+    for (let i = 0; i < 100; i += 1) store.register(`large/${i}`).write(valueOf(i))
+  })
+  const store = start(machine)
+  let [journal, values] = [bytesOf(machine, 'journal'), ['']]
+  machine.duringImage(() => {
+    journal = bytesOf(machine, 'journal')
+    values = valuesOf(store)
+    for (let i = 0; i < 100; i += 2) store.register(`large/${i}`).write('later')
+  })
+  await machine.writeImage()
+  machine.kill()
+  machine.disk.plant('journal', journal)
+  t.deepEqual([valuesOf(start(machine)), machine.isImaged], [values, true])
+  t.ok(values.some((value) => value.includes(valueOf(99))))
+})
+
+test('a start from an image finds each of several thousand names, and those that are added later', async (t) => {
+  const { machine } = await killedHost({}, (store) => fill(store, 3_100, 'many'))
+  const store = start(machine)
+  fill(store, 3_000, 'more')
+  const has = (prefix: string, length: number): boolean =>
+    Array.from({ length }).every((_, i) => store.register(`${prefix}/${i}`).value === `${prefix} ${i}`)
+  t.deepEqual([machine.isImaged, has('many', 3_100), has('more', 3_000)], [true, true, true])
 })
 
 test('overwritten values free their memory after a start from an image, and an emoji doubles no other value', slow, async (t) => {

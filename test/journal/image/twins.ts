@@ -154,12 +154,9 @@ class History {
       machine.schedule.isDue = () => false
       order = [...changesOf(replica.log.arrivals).map(cellKey), ...[...replica.log.names].map(nameKey)]
     }
-    const open = machine.disk.open.bind(machine.disk)
-    machine.disk.open = (name, isFresh) => {
-      // These writes come after the still was taken, and before it is encoded.
-      if (name.endsWith('.part')) { for (let i = 0; i < 200; i += 1) this.#act(host) }
-      return open(name, isFresh)
-    }
+    machine.duringImage(() => {
+      for (let i = 0; i < 200; i += 1) this.#act(host)
+    })
     await machine.writeImage()
     await playRound(100, chance.pick([400, hourMs / 2]))
     return order
