@@ -63,7 +63,7 @@ const refusals = {
   owner: ['ERR_RIGHT', "only the group's owner may do this", "The pub's operator can reassign the group."],
   retired: ['ERR_RIGHT', 'the group has moved, or was renewed, ended or removed', 'Ask a member for the new link.'],
   unknown: ['ERR_RIGHT', 'the pub has not admitted that room', "The group's creator must connect first, with a token."],
-  taken: ['ERR_RIGHT', 'that room is in use, or was before', 'Replace a room by one with a new secret.'],
+  taken: ['ERR_RIGHT', 'that room is in use, or was used before', 'Create the new room from a new secret.'],
   rooms: ['ERR_FULL', 'the owner has as many rooms as the quota roomsMax allows', 'End a group, or finish a move.'],
   full: ['ERR_FULL', 'the pub has admitted as many rooms as its limit admittedMax allows', 'Ask its operator to raise that.'],
   daily: ['ERR_FULL', 'the owner got as many rooms in 24 hours as the quota dailyMax allows', 'Try again later.']
@@ -74,6 +74,12 @@ export type Refusal = keyof typeof refusals
 
 export function isRefusal(word: unknown): word is Refusal {
   return typeof word === 'string' && Object.hasOwn(refusals, word)
+}
+
+/** The code and the problem of a refusal, without the advice for the one who has asked. */
+export function problemOf(cause: Refusal): string {
+  const [code, problem] = refusals[cause]
+  return `${code}: ${problem}`
 }
 
 export function refused(cause: Refusal): GossipError {

@@ -165,5 +165,5 @@ function checkPubOptions(options: CreatePubOptions): void {
   if (typeof options.admissions === 'string' && isSharedStorage(options.journal))
     throw misuse('servers that share their rooms must share their admissions: leave out the option admissions')
   withLimits(options.storeLimits)
-  if ('bytesMax' in (options.storeLimits ?? {})) throw misuse("a pub's bytesMax belongs into the option quota")
+  if ('bytesMax' in (options.storeLimits ?? {})) throw misuse('a pub takes bytesMax in its option quota: move it there')
 }

@@ -14,6 +14,6 @@ export function trace({ host = 'device', debug }: Traced, step: string, ...detai
   try {
     debug('%s %s %j', host, step, details)
   } catch (error) {
-    warn(`the option debug has thrown, and the work goes on: ${String(error)}`)
+    warn(`the function in the option debug threw an error, which is ignored: ${String(error)}`)
   }
 }

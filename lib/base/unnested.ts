@@ -7,7 +7,8 @@ import { GossipError } from './errors.js'
 const roundsMax = 10_000
 
 /** A flag is the likely cause: the next call comes after the listener has returned, and has reset its flag. */
-const endless = 'a listener writes at each call, and was stopped. A "busy" flag cannot guard it: compare values.'
+const endless =
+  'a listener was stopped, because it writes each time that it is called. Let it write only if the value differs; a "busy" flag does not help.'
 
 /** The groups whose listeners are running, each with whether another round is due. */
 const running = /* @__PURE__ */ new Map<object, boolean>()

@@ -85,6 +85,6 @@ async function writeFiles(folder: string, texts: ReadonlyMap<string, string | nu
     }
   } catch (cause) {
     const problem = `the pub's confirmation cannot be stored (${(cause as Error).message})`
-    throw new GossipError('ERR_DISK', `${problem}; all writes are kept. Mend the disk.`, { cause })
+    throw new GossipError('ERR_DISK', `${problem}; all writes are kept. Free space on the disk, or repair it.`, { cause })
   }
 }

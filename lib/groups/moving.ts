@@ -29,7 +29,9 @@ export async function replaceRoom(tab: Tab, id: string, how: Replacement, option
     if (groupIn(context.catalog.value, id).move?.room === room) return false
     throw refusal ??
       new GossipError('ERR_RIGHT', 'the pub has refused the new room, or another move came first; this call changed nothing.')
-  }, { timeoutMs, outcome: 'the work goes on by itself, and groups.list will have the new link', cause }).finally(stopWatching)
+  }, { timeoutMs, outcome: 'the work continues in the background, and groups.list will have the new link', cause }).finally(
+    stopWatching
+  )
 }
 
 function isFinished(tab: Tab, next: GroupRow): boolean {

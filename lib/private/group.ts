@@ -104,10 +104,13 @@ export class Group extends Shown implements GroupPart {
   adapt(options: LoadOptions): CoreOptions {
     const { audit, roomDigest } = options
     for (const [name, why] of Object.entries(excluded)) {
-      if (options[name as keyof typeof excluded] !== undefined) throw misuse(`group excludes the option ${name}: ${why}`)
+      if (options[name as keyof typeof excluded] !== undefined)
+        throw misuse(`a store with the option group cannot have the option ${name}: ${why}`)
     }
-    if (audit === true) throw misuse('group excludes the option audit: its checksums would reveal content')
-    if (roomDigest === 'cells') throw misuse("group excludes roomDigest: 'cells', whose checksum would reveal content")
+    if (audit === true)
+      throw misuse('a store with the option group cannot have the option audit: its checksums would reveal content')
+    if (roomDigest === 'cells')
+      throw misuse("a store with the option group cannot have roomDigest: 'cells', whose checksum would reveal content")
     checkMember(options)
     this.checkRoom(options)
     const { ticket, rules } = this.keys()
@@ -142,6 +145,6 @@ export class Group extends Shown implements GroupPart {
     if (room !== undefined && room !== this.room) {
       throw misuse(`the group belongs to the room "${this.room}", not to ${shown(room)}: open group.room`)
     }
-    if (net !== room) throw misuse('group excludes the option net: its room is the net')
+    if (net !== room) throw misuse('a store with the option group cannot have the option net: its room is the net')
   }
 }

@@ -32,6 +32,6 @@ export function memberLimits(limits: Limits): Limits {
   const needed = 2 * boxBytesMax(limits)
   const room = Math.floor((limits.frameBytesMax - needed) / growthMax)
   if (room > 0) return { ...limits, batchBytes: Math.min(limits.batchBytes, room) }
-  const problem = `boxes need a frameBytesMax of ${needed + growthMax}, not ${limits.frameBytesMax}`
+  const problem = `encrypted changes need a frameBytesMax of ${needed + growthMax}, not ${limits.frameBytesMax}`
   throw misuse(`${problem}: raise it at the members and the pub, or lower bodyBytesMax and removedBytesMax`)
 }

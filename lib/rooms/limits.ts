@@ -103,7 +103,11 @@ export const roomLimits: Readonly<OwnRoomLimits> = /* @__PURE__ */ Object.freeze
  * @throws GossipError `ERR_OPTION` for an unknown limit, or one that is not a whole number above zero.
  */
 export function withRoomLimits(overrides: GivenRoomLimits = {}): RoomLimits & Limits {
-  checkKeys(overrides, [...Object.keys(roomLimits), ...streamLimits], "the rooms' limits (a store's belong into options(name))")
+  checkKeys(
+    overrides,
+    [...Object.keys(roomLimits), ...streamLimits],
+    "the option limits of rooms (the limits of a room's store go in options(name))"
+  )
   const all = { ...storeLimits, ...roomLimits }
   if (overrides.idleMs !== undefined) all.warmMs = 0
   if (overrides.sessionsMax !== undefined) all.keptMax = 0

@@ -56,7 +56,10 @@ export type RoomsStreamOptions = {
    * or follows keep from the peer. Set it before you drop rooms because the peer has them.
    */
   whole?: boolean | undefined
-  /** A label for this stream, such as its user. Each room's `authorize` gets it. */
+  /**
+   * A label for this stream, such as its user. Each room's `authorize` gets it. With `want`, it also
+   * keeps the peer expected: after the stream has ended, `settled()` and `ready()` of an open room wait for that peer.
+   */
   id?: string | undefined
   /** Called once when the stream ends. `error` is null if it was closed, or its connection just ended. */
   onEnd?: ((error: SessionError | null) => void) | undefined
@@ -125,7 +128,7 @@ export function checkRoomOptions(name: string, options: RoomOptions): void {
   const isPub = options.key !== undefined && options.roomDigest === 'vector'
   if (isGroupRoom(name) && !('group' in options) && !isPub) {
     const remedy = 'let options return { group } at a member, and pubOptions(ticket) at a pub'
-    throw misuse(`the room "${name}" belongs to a group, and would send in clear: ${remedy}`)
+    throw misuse(`the room "${name}" belongs to a group, but would send its data unencrypted: ${remedy}`)
   }
 }
 

@@ -104,7 +104,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       this.streams.changed(name)
       this.report('change', name)
     })
-    this.streams = new Streams(context, this.cache, limits)
+    this.streams = new Streams(context, this.cache, limits, this)
   }
 
   /** @internal */
@@ -194,7 +194,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     if ([from, to].some((name) => this.cache.find(name)?.store?.isUnwritable === true)) {
       throw new GossipError(
         'ERR_DISK',
-        'a room has changes that its journal cannot store; nothing was renamed. Mend the disk first.'
+        'a room has changes that its journal cannot store; nothing was renamed. Free space on the disk, or repair it.'
       )
     }
     this.vacate([from, to], 'nothing was renamed')
@@ -354,7 +354,10 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     const detach = store.close.bind(store)
     let closing: Promise<void> | undefined
     const close = (options?: CloseOptions): Promise<void> => {
-      if (leaves(options)) throw misuse('a room goes on replicating after close, so it cannot leave: drop it afterwards')
+      if (leaves(options))
+        throw misuse(
+          'close({ leave }) does not work in a room, which keeps replicating after close: call close(), and then rooms.drop(name)'
+        )
       if (closing !== undefined) return closing
       void detach()
       closing = core.isClosed ? core.close() : core.settled({ disk: true }).then(ignore)

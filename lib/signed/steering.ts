@@ -101,7 +101,10 @@ export class Steering {
     if (this.signing.lists.followsPermanently(identity)) return false
     if (!friends.has(identity) && friends.size + 1 >= followsMax) {
       const remedy = 'Unfollow somebody, or raise that limit at every host.'
-      throw new GossipError('ERR_FULL', `this identity follows followsMax ${followsMax}; nothing was changed. ${remedy}`)
+      throw new GossipError(
+        'ERR_FULL',
+        `this identity follows as many others as followsMax ${followsMax} allows; nothing was changed. ${remedy}`
+      )
     }
     return this.#finishWrite(friends.add(identity))
   }

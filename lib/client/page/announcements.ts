@@ -21,7 +21,8 @@ export class Announcements {
    */
   set(prefix: string, who: Json): () => void {
     const [entries, entry] = [this.#byPrefix, { who }]
-    if (!entries.has(prefix) && entries.size >= presencesMax) throw fullError(`is at no more than ${presencesMax} places`)
+    if (!entries.has(prefix) && entries.size >= presencesMax)
+      throw fullError(`can announce its presence at ${presencesMax} places at most: leave one first`)
     entries.set(prefix, entry)
     return () => {
       if (entries.get(prefix) === entry) entries.delete(prefix)

@@ -353,7 +353,12 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
     let cancel = check
     await new Promise<void>((resolve, reject) => {
       const fail = (code: 'ERR_CLOSED' | 'ERR_TIMEOUT', why: string): void => {
-        reject(new GossipError(code, `the client was not ${what} ${why}; nothing was undone.`))
+        reject(
+          new GossipError(
+            code,
+            `the client was not ${what} ${why}; its writes were not undone. Its event "backoff" reports problems of the connection.`
+          )
+        )
       }
       check = () => {
         if (replicator.isClosed) fail('ERR_CLOSED', 'before it was closed')

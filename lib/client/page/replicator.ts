@@ -129,9 +129,7 @@ export class Replicator implements ValueContext {
       },
       suspend: () => void this.#stop('suspended'),
       resume: () => this.#run(),
-      offline: () => {
-        if (link.hello) link.fail('ERR_RESET', 'was lost, because the browser is offline')
-      }
+      offline: () => link.goOffline()
     })
     this.#run()
   }
@@ -158,7 +156,10 @@ export class Replicator implements ValueContext {
   }
 
   write(write: Write, above: number): void {
-    if (this.pending.size >= pendingMax) throw fullError(`holds at most ${pendingMax} writes without an answer`)
+    if (this.pending.size >= pendingMax)
+      throw fullError(
+        `can have ${pendingMax} writes at most that the server has not answered: await settled() before writing more`
+      )
     this.checkOpen()
     this.outbox.add(write, write.kind === 'register' ? Math.max(above, this.#subscriptions.stampOf(write)) : 0)
     this.#bump(write)

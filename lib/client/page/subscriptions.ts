@@ -111,7 +111,7 @@ export class Subscriptions {
   #refuse(value: Handle, code: GossipErrorCode, why: string): void {
     const error = new GossipError(
       code,
-      `the server does not answer the query of "${value.name}": ${why}; the page stays as it is.`
+      `the server does not answer the query of "${value.name}": ${why}; its rows stay as they are.`
     )
     value.setCurrent(false, error)
     if (!value.isAwaited) this.report(error)

@@ -129,7 +129,7 @@ export class Moves {
   async #until({ peer }: PubConnection, move: Move, condition: () => boolean): Promise<void> {
     await this.context.until(() => {
       if (peer.isOpen) return !this.#isRecorded(move) || condition()
-      throw new GossipError('ERR_RESET', 'the stream to the pub ended; the move goes on with the next.')
+      throw new GossipError('ERR_RESET', 'the stream to the pub ended; the move continues when the pub is connected again.')
     })
   }
 

@@ -60,7 +60,7 @@ export class Kinds {
     )
     if (found !== undefined) return found as CounterKind<N>
     const names = this.counters.map(({ numbers: { name } }) => name || 'integer').join(', ')
-    const remedy = 'give it numbers of your own by createStore({ numbers }), bigint by the part "values"'
+    const remedy = 'pass a number type of your own in createStore({ numbers }). In a page, bigint needs the part "values"'
     throw misuse(`this store counts in ${names}, not in ${shown(numbers)}; ${remedy}`)
   }
 }

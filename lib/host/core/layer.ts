@@ -67,7 +67,7 @@ export function groupOf(options: Pick<CoreOptions, 'group'>): GroupPart | undefi
   if (!('group' in options) || hasCalls(group, ['adapt'])) return group
   throw misuse(
     group === undefined
-      ? 'group is undefined, so the store would send in clear: open the group first. Only an ordinary store leaves out the option'
+      ? 'group is undefined, so the store would send its data unencrypted: pass the result of await openGroup(secret). For a store that is not private, leave the option out'
       : 'group must be the result of await openGroup(secret)'
   )
 }
@@ -84,5 +84,6 @@ export function checkOwnGroup(options: object): void {
 
 /** @throws GossipError `ERR_OPTION` if the options have a group. `sender` sends beside its streams. */
 export function refuseGroup(options: object, sender: string): void {
-  if ('group' in options) throw misuse(`${sender} cannot have the option group, because it sends in clear: use rooms or a store`)
+  if ('group' in options)
+    throw misuse(`${sender} cannot have the option group, because it sends unencrypted data: use rooms or a store`)
 }

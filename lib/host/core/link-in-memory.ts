@@ -28,7 +28,8 @@ export function link(a: Linkable, b: Linkable): () => void {
   for (const one of [a, b] as Partial<Linkable>[]) {
     if (typeof one?.createStream !== 'function') throw misuse(`link joins two stores, floods, buses or cores, not ${shown(one)}`)
   }
-  if (a.host === b.host) throw misuse(`link joins two hosts, and both are called "${a.host}"`)
+  if (a.host === b.host)
+    throw misuse(`link needs two different hosts, but both are called "${a.host}": give each its own name in the option host`)
   const left = a.createStream({ host: b.host, id: b.host })
   const cut = (): void => left.source(true, () => {})
   try {

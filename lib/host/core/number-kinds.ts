@@ -18,7 +18,8 @@ export function countersOf(bounds: Limits, numbers: readonly Numbers<unknown>[])
   const counters = [...plainCounters(), new CounterKind<unknown>(large)]
   for (const one of numbers) {
     checkNumbers(one)
-    if (counters.some(({ numbers: { name } }) => name === one.name)) throw misuse(`two numbers are called "${one.name}"`)
+    if (counters.some(({ numbers: { name } }) => name === one.name))
+      throw misuse(`two number types in the option numbers are called "${one.name}": rename one`)
     counters.push(new OwnCounterKind(one, bounds))
   }
   return counters

@@ -37,7 +37,7 @@ export function doubtsAbout(text: string, query: Query, env: NodeJS.ProcessEnv):
 
 function* formDoubts(text: string, query: Query): Generator<string> {
   if (/^\w+:\/\/[^/?]*@[^/?]*@/.test(text)) yield 'psql and pg_dump misread an @ in the user or password: write it as %40'
-  if (text.includes('#')) yield 'all behind the # is ignored: join parameters with &, and write a # as %23'
+  if (text.includes('#')) yield 'everything after the # is ignored: join parameters with &, and write a # as %23'
   if ([...query.values()].some((value) => wrongSeparator.test(value)))
     yield 'a second ? or a ; separates no parameters: join them with &'
   if (query.get('options')?.includes('search_path')) yield `search_path has no effect: ${ofSchema}`
@@ -49,7 +49,7 @@ function* tlsDoubts(query: Query, env: NodeJS.ProcessEnv): Generator<string> {
   if (word !== undefined && !modesByWord.has(word))
     yield `${source} has an unknown value: write verify-full, no-verify or disable`
   if (query.get('sslcert') && !query.get('sslkey'))
-    yield "sslcert needs sslkey: the database's authority belongs into sslrootcert"
+    yield "sslcert needs sslkey: the database's certificate authority goes in sslrootcert"
   for (const name of ['sslrootcert', 'sslcert', 'sslkey']) {
     const variable = `PG${name.toUpperCase()}`
     const path = query.get(name)

@@ -19,7 +19,8 @@ export function whyNotWhole({ synced, peer, withholds, replica: { log, signing }
   if (withholds && peer.lag > 0) return "this host's authorize does not let the peer read all"
   for (const author of log.everyAuthor()) {
     if (author.series.size === 0 || peer.wants(author)) continue
-    if (signing?.wants(author.id) === false) return `${shown(author.host)} is a stray here, so follow it, or call prune()`
+    if (signing?.wants(author.id) === false)
+      return `this host holds changes of ${shown(author.host)}, but does not follow it: follow it, or call prune()`
     return `the peer does not follow, or may not read, ${shown(author.host)}`
   }
   return null
@@ -28,7 +29,8 @@ export function whyNotWhole({ synced, peer, withholds, replica: { log, signing }
 function causeOf({ obstacles: { current }, refusedByPeer, refusals }: Session): string | null {
   if (current === 'refused') return `the peer refuses changes ${reasonsOf(refusedByPeer)}`
   if (current === 'expired') return `the peer drops a write as "expired", so this host's clock may be slow`
-  if (current === 'ahead' || current === 'disk') return `the peer has the obstacle "${current}"`
+  if (current === 'ahead') return 'the peer knows writes of this host that the journal here lacks'
+  if (current === 'disk') return "this host's journal cannot be written"
   const refused = refusals.standing()
   return isDoubtful(refused, 'right') ? `this host refuses changes ${reasonsOf(refused)}` : null
 }

@@ -359,7 +359,7 @@ test('throws when a counter is requested with a number type that the store was n
   for (const [name, numbers] of [['null', null], ['a string', 'money'], ['a number', 1], ['a function', () => money]] as const) {
     t.equal(thrown(() => store.counter('x', numbers as unknown as Numbers<bigint>)), 'ERR_OPTION', name)
   }
-  t.throws(() => store.counter('x', amounts), /counts in integer, bigint, money, not in an object; give it numbers of your own/)
+  t.throws(() => store.counter('x', amounts), /counts in integer, bigint, money, not in an object; .*createStore\(\{ numbers/)
   t.deepEqual(store.names(), [])
   t.end()
 })
@@ -441,8 +441,8 @@ test('uses accepts, fits and sum when they exist, and shows hint, range and reme
   t.throws(() => till.increment(7n), /counter:money "till" cannot count 7n: use cents, as 5n; nothing was changed\.$/)
   t.equal(till.increment(998n).value, 999n, 'at the bound')
   t.equal(thrown(() => till.increment(1n)), 'ERR_RANGE')
-  t.throws(() => till.increment(1n), /"till": what this host added would leave what fits into a till at 1000n; .* Empty it\.$/)
-  t.throws(() => till.decrement(1_000n), /what this host took away would leave what fits into a till at 1000n/)
+  t.throws(() => till.increment(1n), /"till": .*added.* 1000n.* what fits into a till; .* Empty it\.$/)
+  t.throws(() => till.decrement(1_000n), /subtracted.* 1000n.* what fits into a till/)
   t.equal(till.value, 999n)
   const plain = spender(new Clock(), 'β').counter('till', money)
   const other = 1 as unknown as bigint

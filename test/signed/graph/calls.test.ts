@@ -173,7 +173,7 @@ test('keeps a room with a stray pending on a stream with whole, names the remedy
     served.sink(wanting.source)
     wanting.sink(served.source)
     await until('the reason', () => laptop.pending()[0]?.error instanceof Error)
-    t.match(laptop.pending()[0]?.error?.message ?? '', /stray.*prune\(\)/)
+    t.match(laptop.pending()[0]?.error?.message ?? '', /does not follow.*prune\(\)/)
     if (remedy === 'follow') graph.follow(bob.id)
     else graph.prune()
     await until('the handover', () => laptop.pending().length === 0)

@@ -164,7 +164,7 @@ export class Budget extends Handle<BudgetKind, BudgetValue> {
    */
   private write(granted: number, spent: number, needed: number, left = 0, until: Expire = null): void {
     if (![granted, spent, left].every(Number.isSafeInteger)) {
-      throw new GossipError('ERR_RANGE', `${this.title} would leave the safe integers; nothing was changed.`)
+      throw new GossipError('ERR_RANGE', `${this.title} would exceed 2^53 - 1, the largest exact number; nothing was changed.`)
     }
     this.put('', new EscrowCell(granted, spent, Math.min(needed, Number.MAX_SAFE_INTEGER)), until)
   }
@@ -203,7 +203,7 @@ export class Budget extends Handle<BudgetKind, BudgetValue> {
     checkOptions(options, { timeoutMs: span, signal: abortSignal }, `the spending of ${this.title}`)
     const amount = this.checked(n)
     if (options.timeoutMs === undefined && options.signal === undefined) {
-      throw this.misuse('needs timeoutMs or signal to wait for rights')
+      throw this.misuse('needs the option timeoutMs or signal, because it may have to wait for other hosts')
     }
     return this.keeper.waitForRights(this.name, options, () => this.take(amount))
   }

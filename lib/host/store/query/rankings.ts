@@ -68,7 +68,7 @@ export class Rankings {
 
   /** The error for a query for which `find` has no space. */
   full(): GossipError {
-    const problem = `rankingsMax ${this.core.limits.rankingsMax} different queries by value are in use`
+    const problem = `${this.core.limits.rankingsMax} different queries by value are in use, which is the limit rankingsMax`
     return new GossipError('ERR_FULL', `${problem}; this query was not begun. End another one, or raise the limit.`)
   }
 
