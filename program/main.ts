@@ -57,9 +57,9 @@ function report(error: unknown): number {
 
 /** Returns a hint for the error "too many arguments", or an empty text. */
 function hintOnExcess(message: string): string {
-  if (message.includes("'count'")) return 'each file is counted by a run of its own.'
+  if (message.includes("'count'")) return 'count takes one file: run it once for each file.'
   if (message.includes("'decode'")) return 'frames come from stdin: pull-gossip decode < capture.'
-  return message.includes('Expected 0 ') ? '' : 'a value with spaces or braces is one argument only within quotes.'
+  return message.includes('Expected 0 ') ? '' : 'put quotes around a value that has spaces or braces.'
 }
 
 function say(text: string): void {

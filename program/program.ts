@@ -23,16 +23,30 @@ import { hostCommand } from './commands/host.js'
 import { identityCommand } from './commands/identity.js'
 import { journalCommand } from './commands/journal.js'
 import { refuseDatabases, withoutDatabases } from './common/database-url.js'
-import { flagByMeaning } from './common/meanings.js'
 import { expandPaths } from './common/paths.js'
+import { withSuggestion } from './common/suggestions.js'
 import { version } from './common/version.js'
+
+/** The headings of the help, each with the functions that add its commands. */
+const groups: readonly [heading: string, adders: readonly ((program: Command) => void)[]][] = [
+  ['Run a host:', [hostCommand]],
+  [
+    'Read and write the data of a running host:',
+    [counterCommand, registerCommand, setCommand, addedCommands, expiringCommands, deleteCommand, countCommand]
+  ],
+  ['Send and receive events:', [busCommands]],
+  ['Inspect a running host:', [factCommands, membersCommand, watchCommand]],
+  ["Manage a host's files:", [journalCommand, identityCommand]],
+  ['Manage a pub, which is a server for private groups:', [ownerCommands]],
+  ['Try out, measure and debug:', [demoCommand, simCommand, benchCommand, decodeCommand]],
+  ['Help:', [shellCommands]]
+]
 
 /** Creates the root command with all subcommands. */
 export function programOf(): Command {
   const program = new Command('pull-gossip')
     .description('A replicated store of counters, registers and sets: run, query and watch hosts.')
     .version(version, '-V, --version')
-    .helpCommand('help [command]', 'help for a command')
     .exitOverride()
     .hook('preAction', (_, command) => refuseDatabases(command))
     .hook('preAction', (_, command) => expandPaths(command))
@@ -56,30 +70,13 @@ and from a third
   $ pull-gossip counter incr calls 5 --host alpha
   $ pull-gossip counter get calls --host beta`
     )
-  hostCommand(program)
-  counterCommand(program)
-  registerCommand(program)
-  setCommand(program)
-  addedCommands(program)
-  expiringCommands(program)
-  deleteCommand(program)
-  factCommands(program)
-  membersCommand(program)
-  watchCommand(program)
-  busCommands(program)
-  countCommand(program)
-  journalCommand(program)
-  identityCommand(program)
-  ownerCommands(program)
-  demoCommand(program)
-  simCommand(program)
-  benchCommand(program)
-  decodeCommand(program)
-  shellCommands(program)
+  for (const [heading, adders] of groups) {
+    program.commandsGroup(heading)
+    for (const add of adders) add(program)
+  }
+  program.helpCommand('help [command]', 'show the help for a command')
   inherit(program, program, program.name())
-  return program.configureOutput({
-    outputError: (text, write) => write(withFlagHint(withOwners(withoutDatabases(text), program), program))
-  })
+  return program
 }
 
 /**
@@ -88,44 +85,6 @@ and from a third
 function inherit(command: Command, program: Command, words: string): void {
   command.copyInheritedSettings(program)
   command.showHelpAfterError(`(${words} --help ${command.commands.length > 0 ? 'lists the commands' : 'says what it takes'})`)
-  command.configureOutput({ outputError: (text, write) => write(withFlagHint(withoutDatabases(text), command)) })
+  command.configureOutput({ outputError: (text, write) => write(withSuggestion(withoutDatabases(text), command)) })
   for (const below of command.commands) inherit(below, program, `${words} ${below.name()}`)
-}
-
-/** Adds a hint to "unknown option" if the flag has another name, or a subcommand takes it. */
-function withFlagHint(text: string, command: Command): string {
-  const [, flag = ''] = /^error: unknown option '([^'=]+)/.exec(text) ?? []
-  const meant = flagByMeaning(flag.slice(2), command)
-  if (meant !== undefined) return `error: unknown option '${flag}'\n(Did you mean ${meant.flags}?)\n`
-  const isBelow = ({ options, commands: below }: Command): boolean => (
-    options.some(({ long }) => long === flag) || below.some(isBelow)
-  )
-  return flag !== '' && command.commands.some(isBelow) ? `${text}(Write ${flag} at the end, behind the command.)\n` : text
-}
-
-/** Commands, by the words that other programs or the docs use for them. */
-const otherWords: ReadonlyMap<string, readonly string[]> = new Map([
-  ['bus', ['emit', 'listen']],
-  ['events', ['listen']],
-  ['publish', ['emit']],
-  ['subscribe', ['listen']],
-  ['start', ['host']],
-  ['run', ['host']],
-  ['serve', ['host']],
-  ['list', ['names']],
-  ['del', ['delete']],
-  ['remove', ['delete']],
-  ['status', ['health', 'stats']],
-  ['info', ['stats']]
-])
-
-/**
- * Improves the suggestion for an unknown command: `counter get` for `get`, and `host` for `start`.
- */
-function withOwners(text: string, program: Command): string {
-  const [error, word = ''] = /^error: unknown command '(.*)'/.exec(text) ?? []
-  const owners = otherWords.get(word) ?? program.commands
-    .filter(({ commands }) => commands.some((below) => below.name() === word))
-    .map((owner) => `${owner.name()} ${word}`)
-  return owners.length === 0 ? text : `${error}\n(Did you mean ${owners.length > 1 ? 'one of ' : ''}${owners.join(', ')}?)\n`
 }

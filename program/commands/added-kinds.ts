@@ -3,6 +3,7 @@
  */
 import type { Command } from 'commander'
 import { isWhole } from '../../lib/base/limits.js'
+import { isSpan } from '../../lib/protocol/kinds/window.js'
 import { reclaimsMax } from '../common/limits.js'
 import { exits, Failure } from '../common/failure.js'
 import { endingFlag, flag, numberFlag } from '../common/flags.js'
@@ -23,14 +24,14 @@ type WindowFlags = AskFlags & { span?: number; max?: number }
 const spanFlag = (): ReturnType<typeof flag> => (
   flag(
     '--span <span>',
-    'the length of the window, like 1h; default 1m. Each span has its own counts, so use the same span to add and to read'
+    'the length of the window, like 10s or 1h; default 1m. Each span has its own counts, so use the same span to add and to read'
   ).argParser(span)
 )
 const example = (text: string): string => `\nExample:\n  $ pull-gossip ${text}`
 
 export function addedCommands(program: Command): void {
   budgetCommand(program)
-  const window = program.command('window').summary('count recent events')
+  const window = program.command('window').summary('count the events of the last minute or other span, as for a rate limit')
     .description('Windows: how often something happened in the last minute, or another span.')
   asks(window.command('add <name> [n]')).description('Adds n (default 1) at the current time, and prints the value.')
     .addOption(spanFlag())
@@ -48,7 +49,7 @@ export function addedCommands(program: Command): void {
     .action(async (name: string, flags: WindowFlags) => (
       count(`/windows/${encodeURIComponent(name)}${spanOf(flags)}`, null, flags)
     ))
-  const distinct = program.command('distinct').summary('count different texts')
+  const distinct = program.command('distinct').summary('estimate how many different texts were added, such as visitors')
     .description('Distinct counts: about how many different texts were added, to 1.6 %, in constant memory.')
   asks(distinct.command('add <name> <text...>')).description('Counts texts that were not counted before; prints the value.')
     .addOption(endingFlag())
@@ -62,7 +63,7 @@ export function addedCommands(program: Command): void {
 }
 
 function budgetCommand(program: Command): void {
-  const budget = program.command('budget').summary('spend no more than was granted')
+  const budget = program.command('budget').summary('grant and spend an amount that the hosts together never overspend')
     .description('Budgets: amounts that all hosts together never overspend, connected or not.')
   repeats(asks(budget.command('grant <name> <n>'))).description('Adds n to the budget, and prints the remainder.')
     .addOption(endingFlag())
@@ -138,7 +139,7 @@ async function spend(name: string, n: string | undefined, flags: SpendFlags): Pr
       `other hosts hold the rest${flags.wait === undefined ? ': --wait 2s waits for it' : ', and did not hand it over in time'}`
     )
     terminal.note(
-      'after a crash or a loss of power an earlier life of a host may hold it: ' +
+      'if a host has crashed or lost power, its share may be frozen: ' +
         '`pull-gossip budget reclaim NAME` at that host takes it back'
     )
   }
@@ -171,7 +172,9 @@ async function count(path: string, body: object | null, flags: AskFlags): Promis
 }
 
 function spanOf({ span: spanMs }: WindowFlags): string {
-  return spanMs === undefined ? '' : `?spanMs=${spanMs}`
+  if (spanMs === undefined) return ''
+  if (isSpan(spanMs)) return `?spanMs=${spanMs}`
+  throw new Failure('--span takes a whole number of seconds, like 1s, 10s or 1h, and at most 366d; nothing was changed.')
 }
 
 function whole(what: string, text: string): number {

@@ -6,7 +6,7 @@ import type { BenchFlags } from './bench-run.js'
 import { flag, numberFlag } from '../common/flags.js'
 
 export function benchCommand(program: Command): void {
-  program.command('bench').summary('measure this machine')
+  program.command('bench').summary('measure how fast pull-gossip is on this machine')
     .description(
       'Measures writes into a store, and replication between two nodes in this process over TCP. ' +
         'Also measures the latency from a write to the listener at the other node.'

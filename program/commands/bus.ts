@@ -24,7 +24,7 @@ type ListenFlags = AskFlags & { old?: boolean; count?: number }
 type StreamItem = { host: string; name: string; args: readonly Json[]; events: number | null; atMost?: boolean } & Gap
 
 export function busCommands(program: Command): void {
-  repeats(asks(program.command('emit <event> [json...]'))).summary('emit an event, which all hosts hear')
+  repeats(asks(program.command('emit <event> [json...]'))).summary('send an event to all hosts')
     .description(
       'Emits an event with JSON arguments: every listener hears it once, ' +
         'in the order in which its host emitted it. An absent host hears it later, if that host kept running or has a journal. ' +
@@ -46,7 +46,7 @@ export function busCommands(program: Command): void {
         `  $ pull-gossip emit say 'any text' --text --settle 5s\n  $ jq -c '.orders[]' day.json | pull-gossip emit order --lines`
     )
     .action(emit)
-  asks(program.command('listen [pattern]')).summary('print events of the bus as they arrive')
+  asks(program.command('listen [pattern]')).summary('print events as they arrive')
     .description(
       'Prints events whose names match a pattern (* is any text, ? any one character). Also prints gaps: ' +
         'events that no host keeps any more. A slow reader loses the oldest events, and gets their number.'

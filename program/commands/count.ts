@@ -7,7 +7,7 @@ import { flag } from '../common/flags.js'
 import { asks } from './shared.js'
 
 export function countCommand(program: Command): void {
-  asks(program.command('count [file]')).summary('count lines into replicated counters')
+  asks(program.command('count [file]')).summary('count the lines of a log or CSV file into counters')
     .description(
       'Counts the lines of a file or stdin into a running host: in one counter, or one for each value of a field. ' +
         'Counts from many machines add up to one total.'

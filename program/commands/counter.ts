@@ -14,7 +14,7 @@ type Answer = Coherent & { name: string; value: number | string; repeated?: bool
 const bigintFlag = (): ReturnType<typeof flag> => flag('--bigint', 'use the bigint counter of that name, for numbers of any size')
 
 export function counterCommand(program: Command): void {
-  const counter = program.command('counter').summary('count')
+  const counter = program.command('counter').summary('add to, subtract from or read a number that all hosts share')
     .description('Counters: every host counts for itself, and all counts are added up.')
   for (const [word, key] of [['incr', 'increment'], ['decr', 'decrement']] as const) {
     repeats(asks(counter.command(`${word} <name> [n]`)))
@@ -47,7 +47,7 @@ async function write(name: string, key: string, n: string, flags: CounterFlags):
   const digits = wholeDigits('n', n)
   if (flags.bigint !== true && !Number.isSafeInteger(Number(digits))) {
     throw new Failure(
-      `${digits} is more than this counter takes; nothing was changed. With --bigint there is one for numbers of any size.`
+      `${digits} is too large for this counter; nothing was changed. For numbers of any size, use a counter with --bigint.`
     )
   }
   const { once, expire = null } = flags

@@ -6,7 +6,7 @@ import type { DecodeFlags } from './decode-run.js'
 import { flag } from '../common/flags.js'
 
 export function decodeCommand(program: Command): void {
-  program.command('decode').summary('make captured frames readable')
+  program.command('decode').summary('print captured traffic between hosts in readable form')
     .description(
       'Reads a capture of one direction of a connection from stdin, and prints each message. ' +
         'Authors are named if the capture includes the start of the session. Exit code 2 if the input is invalid; ' +

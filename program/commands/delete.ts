@@ -14,7 +14,7 @@ type Deleted = Coherent & { deleted: number; kept?: number; repeated?: boolean }
 const deleteAllMs = 600_000
 
 export function deleteCommand(program: Command): void {
-  repeats(asks(program.command('delete [name]'))).summary('delete names')
+  repeats(asks(program.command('delete [name]'))).summary('delete counters, registers and sets, by name or prefix')
     .description(
       'Deletes the counter, register and set of a name, or of all names with a prefix. Prints how many were deleted. ' +
         'Writes that this host has not seen yet survive. A signed host deletes only what its own identity wrote.'

@@ -24,7 +24,7 @@ export function expiringCommands(program: Command): void {
 }
 
 function counterCommand(program: Command): void {
-  const counter = program.command('expiring-counter').summary('count for a period')
+  const counter = program.command('expiring-counter').summary('a counter that starts again from 0 after a time to live')
     .description('Expiring counters: the first count begins a period. After its end, the value is 0.')
   const send = async (name: string, body: object | null, flags: AskFlags): Promise<void> => {
     await ask<Counted>(flags, `/expiring-counters/${encodeURIComponent(name)}`, body, ({ value }) => String(value))
@@ -47,7 +47,7 @@ function counterCommand(program: Command): void {
 }
 
 function registerCommand(program: Command): void {
-  const register = program.command('expiring-register').summary('hold one JSON value for a time')
+  const register = program.command('expiring-register').summary('a register whose value is removed after a time to live')
     .description('Expiring registers: one JSON value with a time to live; the later write wins.')
   const pathOf = (name: string): string => `/expiring-registers/${encodeURIComponent(name)}`
   const send = async (name: string, body: object, flags: AskFlags): Promise<void> => {

@@ -15,7 +15,7 @@ export type IdentityFlags = AskFlags & { byIdentity?: boolean }
 export const byIdentityFlag = (): Option => flag('--by-identity', 'of a signed host: print each identity with its own value')
 
 export function identityCommand(program: Command): void {
-  program.command('identity <file>').summary('create or show the identity of a signed host')
+  program.command('identity <file>').summary('create or show the key pair of a host that signs its writes')
     .description(
       'Prints the public identity of a secret file in the format of ssb-keys. Creates the file if it is missing, and never replaces one. ' +
         'An identity in place of the file is printed as it is.'
@@ -42,7 +42,7 @@ export async function printByIdentity(path: string, flags: AskFlags): Promise<vo
   const { client, terminal } = await begin(flags)
   const answer = await client.get(`${path}${path.includes('?') ? '&' : '?'}byIdentity=1`) as Coherent & { byIdentity?: object }
   const { byIdentity } = answer
-  if (byIdentity === undefined) throw new Failure('that host is too old to have identities.')
+  if (byIdentity === undefined) throw new Failure('that host runs a version without identities: update it.')
   printAnswer(terminal, flags, answer, () => (
     Object.entries(byIdentity).map(([identity, value]) => `${plain(identity)}  ${shownJson(value)}`).join('\n')
   ))

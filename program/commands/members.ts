@@ -9,7 +9,7 @@ import { ask, asks, reads, type AskFlags, type Coherent } from './shared.js'
 type Members = Coherent & { value: Member[] }
 
 export function membersCommand(program: Command): void {
-  const members = program.command('members').summary('list all hosts of the network')
+  const members = program.command('members').summary('list all hosts of the network, or remove one that is gone')
     .description('Lists or removes members. Without a command, it runs ls.')
   reads(members.command('ls', { isDefault: true }))
     .description('Lists all members, also those without a link to this host: there, missing or closed, and since when.')

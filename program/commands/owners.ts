@@ -11,8 +11,8 @@ const actions = () => import('../groups/operate.js')
 const where = "Works on the pub's folder or database. A running pub applies a change within about a second."
 
 export function ownerCommands(program: Command): void {
-  tokenCommands(program.command('token').summary('issue, list or withdraw the tokens of a pub of groups').description(where))
-  groupCommands(program.command('group').summary('reassign or delete a group at a pub').description(where))
+  tokenCommands(program.command('token').summary('manage the tokens that let people create groups').description(where))
+  groupCommands(program.command('group').summary('give a group to another owner, or delete it').description(where))
 }
 
 function tokenCommands(token: Command): void {

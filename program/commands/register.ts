@@ -15,7 +15,7 @@ type Answer = Coherent & { name: string; value: unknown; written: boolean }
 export const textValueFlag = (): Option => flag('--text', 'the value is text, not JSON')
 
 export function registerCommand(program: Command): void {
-  const register = program.command('register').summary('hold one JSON value')
+  const register = program.command('register').summary('write or read a JSON value; the last write wins')
     .description('Registers: one JSON value; the later write wins.')
   asks(register.command('set <name> <value>')).description('Writes a JSON value.')
     .addOption(endingFlag())

@@ -12,7 +12,7 @@ type SetFlags = IdentityFlags & { expire?: number | 'never' }
 type Written = Coherent & { name: string; value: number; changed: number }
 
 export function setCommand(program: Command): void {
-  const set = program.command('set').summary('hold a set of strings')
+  const set = program.command('set').summary('add, remove or list the strings of a set')
     .description('Sets of strings: if one host adds an element while another removes it, the element stays.')
   const example = (text: string): string => `\nExample:\n  $ pull-gossip set ${text}`
   asks(set.command('add <name> <element...>')).description('Adds elements, and prints how many were new.').addOption(endingFlag())

@@ -7,7 +7,7 @@ import { Argument, type Command } from 'commander'
 type Subcommand = { path: string[]; command: Command }
 
 export function shellCommands(program: Command): void {
-  program.command('completion').summary('complete commands in a shell')
+  program.command('completion').summary('print a tab completion script for bash, zsh or fish')
     .description('Prints a script that completes commands and flags.')
     .addArgument(new Argument('<shell>', 'which shell').choices(['bash', 'zsh', 'fish']))
     .addHelpText(
@@ -21,7 +21,7 @@ Examples:
     .action((shell: string) => {
       process.stdout.write(completionOf(program, shell))
     })
-  program.command('man').summary('the manual as a man page').description('Prints all help as a man page.')
+  program.command('man').summary('print all help as a man page').description('Prints all help as a man page.')
     .addHelpText('after', '\nExample:\n  $ pull-gossip man > ~/.local/share/man/man1/pull-gossip.1')
     .action(() => {
       process.stdout.write(manOf(program))

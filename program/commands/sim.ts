@@ -23,7 +23,7 @@ type SimFlags = {
 }
 
 export function simCommand(program: Command): void {
-  program.command('sim').summary('simulate a network')
+  program.command('sim').summary('simulate a network of many hosts in one process')
     .description(
       'Simulates a network of stores whose hosts write at random, in virtual time, and reports the traffic. ' +
         'The same seed gives the same run. Exit code 1 if a change was missed or a count is wrong at the end.'

@@ -20,7 +20,7 @@ import { ask, asks, begin, reads, type AskFlags, type Coherent } from './shared.
 import { list, lists, type ListFlags } from './name-list.js'
 
 export function factCommands(program: Command): void {
-  lists(program.command('names [text]')).summary('the names, with their values')
+  lists(program.command('names [text]')).summary('list the names in the store, with their values')
     .description('Lists the names that contain the text, or all names, with their values.')
     .addOption(flag('--kind <kind>', `one of ${kinds.join(', ')}`))
     .addOption(numberFlag('--top [count]', 'only the highest counters, the highest first').preset('10'))
@@ -37,11 +37,11 @@ export function factCommands(program: Command): void {
     .description('Lists the connected, kept and expected peers: state, lag in changes, round trip, traffic.')
     .addHelpText('after', '\nExample:\n  $ pull-gossip peers')
     .action(peers)
-  asks(program.command('stats')).summary('statistics of the host')
+  asks(program.command('stats')).summary("show a host's statistics, such as its memory and traffic")
     .description('Prints the traffic since the host started, and the size of its store.')
     .addHelpText('after', '\nExample:\n  $ pull-gossip stats --json')
     .action(stats)
-  asks(program.command('health')).summary('check that the host is coherent and writable')
+  asks(program.command('health')).summary('check that a host is in sync with its peers, and accepts writes')
     .description(
       'Prints whether the host has heard from every expected host, since when, and why not. ' +
         'Also prints why writes are refused. Exit code 3 if the host is not coherent; ' +
@@ -49,7 +49,7 @@ export function factCommands(program: Command): void {
     )
     .addHelpText('after', '\nExample:\n  $ pull-gossip health || echo look after it')
     .action(health)
-  asks(program.command('explain <name>')).summary('show which hosts lack a name, and why')
+  asks(program.command('explain <name>')).summary('show which hosts have not received a value, and why')
     .description(
       'Prints the expiry of a name, the last changes of each author, and the peers that hold them. ' +
         'Then prints the changes that this host refused, and the reason for each peer that lacks a change.'
@@ -113,8 +113,8 @@ const meanings: Partial<Record<Doubted['why'], string>> = {
   unclaimed: 'it is not in sync yet',
   unproven: 'it sends no checksum of its data',
   differs: 'its data differs, and is being repaired',
-  missing: 'no host hears it; if it is gone for good, run pull-gossip members rm',
-  unlisted: 'it tells no members, so unknown hosts may be behind it; upgrade it'
+  missing: 'no host is connected to it; if it is gone for good, run pull-gossip members rm',
+  unlisted: 'it does not report the hosts that it knows, so some may be missing here; upgrade it'
 }
 
 async function health(flags: AskFlags): Promise<void> {

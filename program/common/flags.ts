@@ -4,8 +4,8 @@
  * A flag overrides its variable.
  */
 import { InvalidArgumentError, Option } from 'commander'
-import { distance } from 'fastest-levenshtein'
 import { withLimits, type Limits } from '../../lib/base/limits.js'
+import { nearest } from '../../lib/base/typos.js'
 import { isGeneration } from '../../lib/protocol/wire/generation.js'
 import { exits, Failure } from './failure.js'
 import { bytesIn } from './parse-size.js'
@@ -84,7 +84,7 @@ export function limitsOf(said: readonly string[] = [], further: readonly string[
   const known = [...Object.keys(withLimits()), ...further]
   for (const name of Object.keys(limits)) {
     if (!known.includes(name)) {
-      throw new Failure(`there is no limit "${name}"${nearest(name, known)} docs/reference/limits.md lists them.`, exits.usage)
+      throw new Failure(`there is no limit "${name}"${suggestion(name, known)} docs/reference/limits.md lists them.`, exits.usage)
     }
   }
   withLimits(Object.fromEntries(Object.entries(limits).filter(([name]) => !further.includes(name))))
@@ -123,7 +123,7 @@ export function sizeFlag(flags: string, description: string): Option {
 }
 
 /** Returns the end of a sentence: "; did you mean …?" if a known word is similar, otherwise ".". */
-export function nearest(word: string, known: readonly string[]): string {
-  const [best] = known.map((one) => ({ one, far: distance(word, one) })).sort((a, b) => a.far - b.far)
-  return best !== undefined && best.far <= Math.max(2, word.length / 3) ? `; did you mean ${best.one}?` : '.'
+export function suggestion(word: string, known: readonly string[]): string {
+  const meant = nearest(word, known)
+  return meant === undefined ? '.' : `; did you mean ${meant}?`
 }

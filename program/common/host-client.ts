@@ -241,7 +241,7 @@ export class Client {
     const { host, version: running = 'an older version' } = (textAsJson(text) ?? {}) as { host?: string; version?: string }
     if (host === undefined && this.folder !== '') {
       throw new Failure(
-        `no host answers below ${this.folder} of --url: leave that path out, unless a proxy serves the host there.`,
+        `no host answers at the path ${this.folder} of --url: leave that path out, unless a proxy serves the host there.`,
         exits.usage
       )
     }
@@ -307,15 +307,15 @@ export class Client {
   }
 
   private unreachable(error: unknown): Failure {
-    const why = messageOf(error)
-    const reason = why.includes('wrong version number') ? 'the server does not use TLS: use http://' : why
-    return new Failure(`no host answers at ${this.where} (${reason}).`, exits.unreachable)
+    return new Failure(`no host answers at ${this.where} (${whyUnreachable(error)}).`, exits.unreachable)
   }
 
   private unanswered(error: unknown, isNoted: boolean): Failure {
     const next = isNoted ? 'Repeat it with the same --once: it is not done twice.' : 'Check before you repeat it.'
     return new Failure(
-      `the host at ${this.where} did not answer (${messageOf(error)}); the command may have been done, or be done later. ${next}`,
+      `the host at ${this.where} did not answer (${
+        whyUnreachable(error)
+      }); the command may have been done, or be done later. ${next}`,
       exits.failed,
       'unanswered'
     )
@@ -360,4 +360,15 @@ function textAsJson(text: string): unknown {
   } catch {
     return undefined
   }
+}
+
+function whyUnreachable(error: unknown): string {
+  if (isNoHttp(error)) return "that port does not speak HTTP: give --url the address of the host's --http, not of its --listen"
+  const why = messageOf(error)
+  return why.includes('wrong version number') ? 'the server does not use TLS: use http://' : why
+}
+
+/** Whether Node's HTTP parser has refused the first bytes of an answer. */
+function isNoHttp(error: unknown): boolean {
+  return (error as NodeJS.ErrnoException | null)?.code === 'HPE_INVALID_CONSTANT'
 }

@@ -2,6 +2,7 @@
  * Explains why a link to another host failed, for the log and for `health`.
  */
 import { isGossipError } from '../../lib/base/errors.js'
+import { peerHasRooms, rowOf } from '../../lib/base/failures.js'
 import { messageOf } from './failure.js'
 
 /**
@@ -18,19 +19,29 @@ export function reasonOf(whom: string, error: Error | null): { kind: string; why
   return { kind: code, why }
 }
 
-/** Hints for failures at an address where no host was met. Mostly the port is the wrong one. */
-const hints: readonly [RegExp, string][] = [
-  [/^ERR_(CUT|FRAME|HELLO|SIZE):/, 'no host answers there: give the address of its --listen, not of its --http'],
-  [
-    /^ERR_VERSION: .* "rooms"/,
-    'that address carries rooms, as a pub with --tickets does: only programs with createRooms can use it'
-  ],
-  [/^whoever answers there closes/, 'a host that listens at tls:// does that, and a load balancer without hosts'],
-  [/^Unexpected server response/, 'a host takes WebSockets at /gossip of its --http address, if it has --http-write']
-]
+/** The codes of a link to a port that speaks another protocol. */
+const wrongPortCodes: readonly string[] = ['ERR_CUT', 'ERR_FRAME', 'ERR_HELLO', 'ERR_SIZE']
 
-/** Returns advice for a reason, or an empty text. */
-export function hintOn(why: string): string {
-  const [, hint] = hints.find(([pattern]) => pattern.test(why)) ?? []
-  return hint === undefined ? '' : `; ${hint}`
+/**
+ * Returns `why` of a link to an address where no host was met, with advice in the words of this
+ * program instead of the library's. Mostly the port is the wrong one.
+ */
+export function withHint(why: string, error: Error | null): string {
+  const hint = hintOn(why, error)
+  if (hint === null) return why
+  const remedy = rowOf(error)?.remedy.replace(/\.$/, '')
+  return `${remedy === undefined ? why : why.replace(`. ${remedy}`, '')}; ${hint}`
+}
+
+function hintOn(why: string, error: Error | null): string | null {
+  if (error === null) return 'it may be a host that listens at tls://, or a load balancer without hosts'
+  if (rowOf(error) === peerHasRooms) {
+    return 'that address carries rooms, as a pub with --tickets does: only programs with createRooms can use it'
+  }
+  if (isGossipError(error) && wrongPortCodes.includes(error.code)) {
+    return 'no host answers there: give the address of its --listen, not of its --http'
+  }
+  // The package ws gives this error no code.
+  const isNoWebSocket = why.startsWith('Unexpected server response')
+  return isNoWebSocket ? 'a host takes WebSockets at /gossip of its --http address, if it has --http-write' : null
 }

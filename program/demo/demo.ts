@@ -15,7 +15,7 @@ type DemoFlags = { once?: boolean; verbose?: boolean; corpus?: string; pace?: nu
 
 /** Adds `demo`, and the hidden command `demo-host` that runs one of its hosts. */
 export function demoCommand(program: Command): void {
-  program.command('demo').summary('five hosts to watch, to cut apart and to kill')
+  program.command('demo').summary('run five hosts, with a web page on which you can cut their links')
     .description(
       'Starts five host processes that count the words of every README and LICENSE under a folder. ' +
         'A page shows the hosts, and lets you cut links and kill hosts. With --once, the demo causes these faults itself. ' +

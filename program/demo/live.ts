@@ -45,7 +45,7 @@ export class Live {
     for (const name of names) this.count(name)
     const { address, port } = this.options
     const boundPort = await this.server.listen(address, port).catch((error: unknown) => {
-      throw new Error(`the page cannot be served at ${address}:${port}: ${messageOf(error)}; say --http 0 for any free port.`)
+      throw new Error(`the page cannot be served at ${address}:${port}: ${messageOf(error)}; pass --http 0 for any free port.`)
     })
     this.screen.say(`the page is http://${address}:${boundPort}`)
   }

@@ -2,7 +2,7 @@
  * Writes the log of a pub of groups: its tickets and admissions, its rooms' problems, and its connections.
  */
 import type { Change, Ledger, OwnerEntry, RoomEntry } from '../../lib/admission/ledger.js'
-import { refused, type Refusal } from '../../lib/admission/messages.js'
+import { problemOf, type Refusal } from '../../lib/admission/messages.js'
 import { sentenceOnStrays } from '../../lib/admission/upkeep.js'
 import { BoundedMap } from '../../lib/base/bounded-map.js'
 import { isGossipError } from '../../lib/base/errors.js'
@@ -38,7 +38,7 @@ export class PubLog extends Log {
 
   /** @param quiet suppresses lines about connections */
   constructor(terminal: Terminal, private readonly tickets: Tickets, private readonly quiet: boolean) {
-    super(terminal)
+    super(terminal, 'a pub of private groups')
   }
 
   /** Logs how many rooms the pub serves. `change` is null at the start. */
@@ -103,7 +103,7 @@ export class PubLog extends Log {
 
   noteRefusedRequest(address: string | null, owner: string | null, reason: Refusal): void {
     const asker = owner ?? address ?? 'a connection'
-    const text = `refused a request of ${asker}: ${refused(reason).message.replace(/;.*/, '')}`
+    const text = `refused a request of ${asker}: ${problemOf(reason)}`
     this.once(`request ${reason} ${asker}`, '', 'request', { address, owner, reason }, text)
   }
 

@@ -7,7 +7,7 @@ import { boundsIn, checkOwner, Operator, type Owner } from '../../lib/admission/
 import { defaultQuota } from '../../lib/admission/rules.js'
 import { highestBytesMax } from '../../lib/rooms/storage/shared.js'
 import { exits, Failure } from '../common/failure.js'
-import { nearest } from '../common/flags.js'
+import { suggestion } from '../common/flags.js'
 import { doubtfulBytesMax } from '../common/parse-size.js'
 import { Terminal } from '../common/terminal.js'
 import { bytes, plain, table } from '../common/text.js'
@@ -144,7 +144,7 @@ async function knownOwner(typed: string, operator: Operator): Promise<string> {
   const owner = ownerFor(typed, names)
   if (names.includes(owner)) return owner
   const [like] = namesLike(owner, names)
-  const hint = like === undefined ? nearest(owner, names) : `; did you mean ${like}?`
+  const hint = like === undefined ? suggestion(owner, names) : `; did you mean ${like}?`
   throw new Failure(`the pub has no owner "${owner}"${hint} \`pull-gossip token list\` names all.`, exits.usage)
 }
 

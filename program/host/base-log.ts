@@ -15,7 +15,10 @@ export class Log {
   protected readonly reasons = new BoundedMap<string, string>(reasonsMax)
   protected ending = false
 
-  constructor(private readonly terminal: Terminal) {}
+  #hasAnnounced = false
+
+  /** `title` says whose log this is, such as `the host "alpha"`. */
+  constructor(private readonly terminal: Terminal, private readonly title: string) {}
 
   /** Writes one line: as JSON with its fields, or as text. */
   say(event: string, more: object, text: string): void {
@@ -23,8 +26,10 @@ export class Log {
     this.terminal.answer({ at, event, ...more }, () => `${this.terminal.paint('gray', moment(at))}  ${plain(text)}`)
   }
 
-  /** Logs the location of an endpoint or of the journal. */
+  /** Logs the location of an endpoint or of the journal. People first get a line that says whose they are. */
   announce(event: 'socket' | 'http' | 'journal', at: string, text: string): void {
+    if (!this.#hasAnnounced && !this.terminal.json) this.terminal.answer({}, () => plain(`this is ${this.title}`))
+    this.#hasAnnounced = true
     this.terminal.answer({ event, at }, () => plain(text))
   }
 

@@ -5,7 +5,7 @@ import { clientHost } from '../../lib/client/server/server.js'
 import type { Authorize } from '../../lib/host/core/authority.js'
 import type { ClientRight } from '../../lib/client/server/writes.js'
 import { exits, Failure } from '../common/failure.js'
-import { nearest } from '../common/flags.js'
+import { suggestion } from '../common/flags.js'
 import type { HostFlags } from './run.js'
 
 const known: readonly string[] = ['sets', 'expire', 'delete'] satisfies ClientRight[]
@@ -20,7 +20,7 @@ export function authorizeOf(flags: HostFlags): Authorize | undefined {
   if (given.length === 0) return undefined
   const unknown = given.find((right) => !known.includes(right))
   if (unknown !== undefined) {
-    throw new Failure(`--client-right takes ${known.join(', ')}, not "${unknown}"${nearest(unknown, known)}`, exits.usage)
+    throw new Failure(`--client-right takes ${known.join(', ')}, not "${unknown}"${suggestion(unknown, known)}`, exits.usage)
   }
   const why = whyNoClientWrites(flags)
   if (why !== null) throw new Failure(`--client-right means nothing ${why}.`, exits.usage)

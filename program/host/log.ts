@@ -14,7 +14,7 @@ import { Log } from './base-log.js'
 import { EventLosses, type Loss } from './event-losses.js'
 import type { Identity } from '../../lib/protocol/signed/identity.js'
 import { ObstacleLog } from './obstacle-log.js'
-import { hintOn, reasonOf } from '../common/link-failure.js'
+import { reasonOf, withHint } from '../common/link-failure.js'
 import { refusalsOf } from '../common/refusal-advice.js'
 import type { DepartedAuthors } from '../http/state/departed.js'
 import type { Terminal } from '../common/terminal.js'
@@ -37,7 +37,7 @@ export class HostLog extends Log {
     /** Whether the follow file blocks an identity. */
     isBlocked: (identity: Identity) => boolean = () => false
   ) {
-    super(terminal)
+    super(terminal, `the host "${node.host}"`)
     this.coherent = node.store.coherent
     this.logNewAuthor()
     this.logState()
@@ -118,16 +118,20 @@ export class HostLog extends Log {
     node.on('listening', (uri) => this.say('listening', { uri }, `${node.host} listens at ${uri}`))
     node.on('meshProblem', (problem, why) => this.say('mesh', { problem, why }, why))
     store.on('unwritable', ({ message }) => (
-      this.say('unwritable', { why: message }, `nothing more is taken in: ${message}${remedyOf(message)}`)
+      this.say(
+        'unwritable',
+        { why: message },
+        `writes are refused until the journal can be written: ${message}${remedyOf(message)}`
+      )
     ))
     store.on('filling', ({ message, ...figures }) => this.say('filling', { ...figures, why: message }, message))
     store.on('clock', ({ aheadMs, message }) => this.say('clock', { aheadMs, why: message }, message))
     store.on('writable', () => this.say('writable', {}, 'the journal can be written again'))
     store.on('life', ({ author, before }) => {
       const why = hasEndedByClock(node.core, before)
-        ? 'its clock was ahead until names ended too early, and was set right'
-        : `peers know more of ${before} than the journal. ${budgetHint}`
-      this.say('life', { author, before }, `goes on as ${author}: ${why}`)
+        ? 'its clock was ahead, so names expired too early, and the clock has now been corrected'
+        : `peers hold changes of ${before} that the journal lacks. ${budgetHint}`
+      this.say('life', { author, before }, `continues as the new author ${author}: ${why}`)
     })
     store.on('undelivered', (hosts) => {
       // A failing journal gets one more attempt after this event.
@@ -185,9 +189,10 @@ export class HostLog extends Log {
       const reason = reasonOf(target, error)
       if (reason !== null) {
         const { kind, why } = reason
-        const failure = `no link to ${target}: ${why}${target.includes('://') ? hintOn(why) : ''}; ` +
-          `it is tried again until there is one`
-        const own = `${target} leads back to this host, or to another one called "${node.host}": no link is made`
+        const failure = `no link to ${target}: ${target.includes('://') ? withHint(why, error) : why}. ` +
+          'This host keeps trying'
+        const own =
+          `${target} leads back to this host, or to another one called "${node.host}": no link is made. If it is another host, give each its own --host`
         this.once(target, kind, 'backoff', details, kind === 'ERR_SELF' ? own : failure)
       } else if (node.peers().some(({ host, connected }) => host === target && !connected)) {
         this.once(target, 'ended', 'backoff', details, `lost ${target}; it is dialled until it is back`)

@@ -70,7 +70,7 @@ export class ObstacleLog {
     // Most members do not follow their pub, which matters only if the pub writes.
     if (obstacle === 'unfollowed' && hasWritten(this.node))
       say('does not follow this host, so it does not get what is written here')
-    if (obstacle === 'expired') say('takes writes of this host for expired: set the clocks of both hosts right')
+    if (obstacle === 'expired') say('drops writes of this host as already expired: check the clocks of both hosts')
   }
 
   #once(event: string, subject: string, more: object, text: string): void {
@@ -82,7 +82,11 @@ export class ObstacleLog {
       this.#logged.set(`${event} ${subject}`, true)
       this.say(event, more, text)
     } else if (this.#lines === obstacleLinesMax + 1) {
-      this.say('obstacles', {}, 'more writes do not arrive; for up to an hour, only the status page shows whose')
+      this.say(
+        'obstacles',
+        {},
+        'more hosts have such problems; they are not logged for up to an hour, but the status page shows them'
+      )
     }
   }
 }

@@ -60,7 +60,9 @@ export class Guard {
     if (timingSafeEqual(digest(given), this.token)) return
     throw new Refusal(
       401,
-      given === '' ? 'a bearer token is needed.' : 'the bearer token is not that of this host.',
+      given === ''
+        ? "a bearer token is needed: send the host's --http-token in the header Authorization, or give it to a command as --token."
+        : 'the bearer token is not that of this host.',
       'token',
       { 'www-authenticate': 'Bearer' }
     )

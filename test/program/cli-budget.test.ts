@@ -26,7 +26,7 @@ test('explains a refused spend when other hosts hold the rights, but not when th
     return [code, out, err]
   }
   const frozen =
-    'after a crash or a loss of power an earlier life of a host may hold it: `pull-gossip budget reclaim NAME` at that host takes it back\n'
+    'if a host has crashed or lost power, its share may be frozen: `pull-gossip budget reclaim NAME` at that host takes it back\n'
   t.deepEqual(await spend('4'), [1, 'no\n', `other hosts hold the rest: --wait 2s waits for it\n${frozen}`])
   t.deepEqual(await spend('4', '--wait', '10ms'), [
     1,
@@ -115,6 +115,16 @@ test('lists granted, spent and left amounts of all budgets at every host', async
     '{"name":"credit/bob","granted":1500,"spent":400,"left":1100}'
   )
   t.equal(await says(t, ['budget', 'ls', 'c', '--prefix', 'test', '--host', 'beta']), 'test/cy  1 left of 1, 0 spent')
+})
+
+test('counts in a window of any whole number of seconds, and lists it with its span', async (t) => {
+  const host = await hosted(t, 'seconds')
+  t.match(host.out, /^.*"seconds"\n.*socket/, 'the first line names the host')
+  const add = (span: string): ReturnType<typeof run> => run(['window', 'add', 'calls', '3', '--span', span, '--host', 'seconds'])
+  t.deepEqual([(await add('10s')).out, (await add('100s')).out], ['3\n', '3\n'])
+  t.match((await run(['names', '--host', 'seconds'])).out, / in 10s, 3 in 100s/)
+  const { code, err } = await add('500ms')
+  t.deepEqual([code, /--span.*seconds/.test(err)], [1, true], err)
 })
 
 test('adds nothing to a window and exits with 1 when --max would be exceeded', async (t) => {

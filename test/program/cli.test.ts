@@ -40,6 +40,7 @@ test('every command has help with an example, and the program names all of them 
       .split(' ')
   for (const command of commands) t.match(help, new RegExp(`^  ${command} `, 'm'), command)
   for (const code of [0, 1, 2, 3, 4]) t.match(help, new RegExp(`^  ${code}  `, 'm'), `exit code ${code}`)
+  t.notOk(/^Commands:/m.test(help), 'each command is in a group')
   t.notOk(help.includes('demo-host'), 'what is for itself is not shown')
   const below = [
     'counter incr',
@@ -94,13 +95,20 @@ test('suggests the nearest word and exits with 2 when input is misspelt', async 
     [['conter'], {}, /Did you mean counter\?/],
     [['host', '--lisen', 'x'], {}, /Did you mean --listen\?/],
     [['counter', 'get'], {}, /missing required argument 'name'\n\(pull-gossip counter get --help says what it takes\)/],
-    [['counter', 'increment', 'calls'], {}, /unknown command 'increment'\n\(pull-gossip counter --help lists the commands\)/],
+    [['counter', 'increment', 'calls'], {}, /unknown command 'increment'\n\(Did you mean incr\?\)\n\(pull-gossip counter --help/],
+    [['counter', 'decrement', 'calls'], {}, /Did you mean decr\?/],
+    [['register', 'write', 'a', '1'], {}, /Did you mean set\?/],
+    [['set', 'remove', 'a', 'b'], {}, /Did you mean one of rm, clear\?/],
+    [['increment', 'calls'], {}, /Did you mean one of counter incr, /],
+    [['benchmark'], {}, /Did you mean bench\?/],
+    [['counter', 'xyzzy'], {}, /unknown command 'xyzzy'\n\(pull-gossip counter --help lists the commands\)/],
+    [['counter', 'get', 'calls', '--connect', 'x'], {}, /unknown option '--connect'\n.*--url.*`pull-gossip host --connect /],
     [
       ['counter', '--host', 'alpha', 'get', 'calls'],
       {},
-      /unknown option '--host'\n\(Write --host at the end, behind the command\.\)\n\(pull-gossip counter --help/
+      /unknown option '--host'\n\(Write --host at the end, after the command\.\)\n\(pull-gossip counter --help/
     ],
-    [['--host=alpha', 'names'], {}, /unknown option '--host=alpha'\n\(Write --host at the end, behind the command\.\)\n/],
+    [['--host=alpha', 'names'], {}, /unknown option '--host=alpha'\n\(Write --host at the end, after the command\.\)\n/],
     [['names', '--limit', '5'], {}, /^error: unknown option '--limit'\n\(pull-gossip names --help says what it takes\)\n$/],
     [
       ['get', 'calls'],
@@ -117,7 +125,8 @@ test('suggests the nearest word and exits with 2 when input is misspelt', async 
     [['host', '--http', 'example.org:80'], {}, /--http takes a port/],
     [['host', '--http', '0.0.0.0:0', '--http-write'], {}, /any client that reaches 0\.0\.0\.0 could write; use --http-token/],
     [['host', '--host', 'a~b'], {}, /host must be 1–64 bytes/],
-    [['host', '--limit', 'cells=1'], {}, /there is no limit "cells"\. docs\/reference\/limits\.md lists them/],
+    [['host', '--limit', 'cells=1'], {}, /there is no limit "cells"; did you mean cellsMax\? docs/],
+    [['host', '--limit', 'xyzzy=1'], {}, /there is no limit "xyzzy"\. docs\/reference\/limits\.md lists them/],
     [['host', '--limit', 'celsMax=1'], {}, /there is no limit "celsMax"; did you mean cellsMax\? docs/],
     [['host', '--limit', 'cellsMax=1k'], {}, /--limit takes a name and a number, like cellsMax=1000000, not "cellsMax=1k"/],
     [['counter', 'incr', 'a', '--expire', 'soon'], {}, /It takes a span like/],
@@ -125,7 +134,7 @@ test('suggests the nearest word and exits with 2 when input is misspelt', async 
     [['host', '--durable', 'sync'], {}, /--durable means nothing without --journal/],
     [['host', '--journal', '/nowhere', '--durable', 'often'], {}, /Allowed choices are batch, sync/],
     [['count', '--follow', '--socket', '/nowhere'], {}, /--follow needs a file/],
-    [['count', 'a.log', 'b.log'], {}, /each file is counted by a run of its own/],
+    [['count', 'a.log', 'b.log'], {}, /count takes one file/],
     [['decode', 'capture'], {}, /frames come from stdin: pull-gossip decode < capture/],
     [['bench', 'all'], {}, /but got 1\.\n\(pull-gossip bench --help says what it takes\)\n$/],
     [

@@ -10,7 +10,7 @@ import { Client } from '../../program/common/host-client.js'
 import { scratchFolder } from '../support/scratch.js'
 import { partsOf } from '../../program/commands/name-parts.js'
 import { exits, Failure, messageOf } from '../../program/common/failure.js'
-import { run } from '../support/built.js'
+import { listening, run } from '../support/built.js'
 import { ask, post, served } from '../support/requests.js'
 
 /** The address of a server that answers every request in the same way. */
@@ -32,6 +32,14 @@ test('reports a write as not sent when the TLS handshake fails', async (t) => {
   })).replace('http:', 'https:')
   const { code, err } = await run(['counter', 'incr', 'calls', '--url', plain])
   t.deepEqual([code, err], [4, `pull-gossip: no host answers at ${plain} (the server does not use TLS: use http://).\n`])
+})
+
+test("points to --http when --url has the port of the host's --listen", async (t) => {
+  const { uri } = await listening(t, 'gossiper')
+  for (const [verb, exit] of [['get', exits.unreachable], ['incr', exits.failed]] as const) {
+    const { code, err } = await run(['counter', verb, 'calls', '--url', uri.replace('tcp:', 'http:')])
+    t.deepEqual([code, /--http.*--listen/.test(err)], [exit, true], err)
+  }
 })
 
 test('reports an unreachable host when a proxy answers that it is down', async (t) => {
@@ -82,7 +90,7 @@ test('reports a wrong path in --url, instead of an old or empty host', async (t)
   for (const path of ['/counters', '/sets/', '/index.html']) {
     for (const command of commands) {
       const { code, out, err } = await run([...command, '--url', `${url}${path}`])
-      const said = `pull-gossip: no host answers below ${
+      const said = `pull-gossip: no host answers at the path ${
         path.replace(/\/$/, '')
       } of --url: leave that path out, unless a proxy serves the host there.\n`
       t.deepEqual([code, out, err], [2, '', said], `${command.join(' ')} at ${path}`)

@@ -182,7 +182,7 @@ test('where another program has the port of the page, the demo says how to take 
   t.deepEqual(await job.end, { code: 1, signal: null })
   t.match(
     job.out,
-    /FAILED: the page cannot be served at 127\.0\.0\.1:\d+: listen EADDRINUSE.*; say --http 0 for any free port\.$/m
+    /FAILED: the page cannot be served at 127\.0\.0\.1:\d+: listen EADDRINUSE.*--http 0/
   )
   t.deepEqual(pids(job.out).filter(lives), [])
 })

@@ -220,7 +220,7 @@ test('a host that can open no more files still takes writes into its journal', a
   })
   await few.says(/new connections are closed: EMFILE/)
   t.equal((await count()).body, '{"name":"calls","value":2,"coherent":true}\n')
-  t.notOk(few.text.includes('nothing more is taken in'), few.text)
+  t.notOk(few.text.includes('writes are refused'), few.text)
 })
 
 test('a program that may open too few files to start says so in one line, and what to do', async (t) => {

@@ -205,7 +205,7 @@ test('logs a wrong authority for a name with several addresses, and tcp:// diall
   await other.says(/no link to tls:\/\/localhost:\d+: ERR_CERTIFICATE: the certificate at \S+ is signed by another authority/)
   const plain = await hosted(t, 'plain', '--connect', `tcp://localhost:${port}`)
   await plain.says(
-    /no link to tcp:\/\/localhost:\d+: whoever answers there closes the connection without a word; a host that listens at tls:\/\/ does that/
+    /no link to tcp:\/\/localhost:\d+: whoever answers there closes the connection without a word; .*a host that listens at tls:\/\//
   )
   t.match((await run(['health', '--host', 'plain'])).out, /disconnected since \S+: whoever answers there closes/)
 })

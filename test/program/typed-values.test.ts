@@ -120,7 +120,7 @@ test('the program refuses what it would misread, and changes nothing', async (t)
     [['counter', 'incr', 'n', '1.000'], /write 1000/],
     [['counter', 'decr', 'n', '9007199254740993'], /--bigint/],
     [['counter', 'incr', 'n', '--expire', '2030-02-30'], /a moment like/],
-    [['register', 'set', 'r', 'any', 'text'], /one argument only within quotes/],
+    [['register', 'set', 'r', 'any', 'text'], /quotes around/],
     [['register', 'set', 'r', '1234567890123456789'], /cannot be held exactly/]
   ]
   for (const [args, message] of refused) {

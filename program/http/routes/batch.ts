@@ -64,7 +64,7 @@ function countsOf(given: unknown): Map<string, number> {
     if (!Number.isSafeInteger(sum)) {
       throw new Refusal(
         409,
-        `the counts of ${JSON.stringify(name)} add up to more than a whole number can be; nothing was counted.`
+        `the counts of ${JSON.stringify(name)} add up to more than 2^53 - 1; nothing was counted.`
       )
     }
     counts.set(name, sum)

@@ -196,7 +196,7 @@ async function acknowledged({ bus }: Heard, timeoutMs: number): Promise<true | s
     return isLost ? 'hosts that were away may lack it, and it is kept no longer' : true
   } catch (error) {
     if (isGossipError(error) && error.code === 'ERR_TIMEOUT') {
-      return error.message.replace(/^ERR_TIMEOUT: |; what was written .*$/g, '')
+      return error.message.replace(/^ERR_TIMEOUT: | The write is kept here.*$/g, '')
     }
     if (isGossipError(error) && error.code === 'ERR_CLOSED') return 'closed'
     throw error
