@@ -7,6 +7,7 @@
  *
  * Each row is an export of its own, so that a page loads only the rows that it can meet.
  */
+/* oxlint-disable max-lines -- one table is easier to search than several */
 import { GossipError, type GossipErrorCode } from './errors.js'
 import { printable } from './warn.js'
 
@@ -377,5 +378,5 @@ export const clientByes: Byes = {
 export function byeError(table: Byes, code: GossipErrorCode, word: string, facts: ByeFacts): GossipError {
   const [problem, remedy] = (Object.hasOwn(table, word) ? table[word] : undefined) ?? table.other
   const all = { ...facts, word }
-  return failure<string>(code, problem, remedy)(all as ByeFacts)
+  return failure<string>(code, problem, remedy)(all)
 }

@@ -239,7 +239,8 @@ test('refuses connections beyond a limit, and reports that at both ends', async 
     const second = nodeOf(t, 'second', { connect: hub.info() ?? '' })
     const [, { error }] = await next(second, 'backoff')
     t.deepEqual([await refused, codeOf(error)], [[bound, '127.0.0.1'], 'ERR_BYE'])
-    t.match((error as Error).message, /full/)
+    t.equal((error as Error).cause, 'full')
+    t.match((error as Error).message, /limits/)
     await Promise.all([hub, first, second].map((node) => node.close()))
   }
   const hub = nodeOf(t, 'hub', { listen: loopback, limits: { pendingMax: 1 } })
@@ -360,7 +361,7 @@ test('rejects ready after timeoutMs, and names the missing hosts', async (t) => 
   const node = nodeOf(t, 'patient', { connect: 'tcp://127.0.0.1:1', expect: ['beta'] })
   t.match(
     String(await node.ready({ timeoutMs: 20 }).catch((error: unknown) => error)),
-    /ERR_TIMEOUT: .* within 20 ms \(.*beta disconnected.*\)/
+    /ERR_TIMEOUT: .* within 20 ms.*"beta" is not connected/
   )
   t.match(String(await node.ready({ timeout: 20 } as object).catch((error: unknown) => error)), /ERR_OPTION/)
   const alone = nodeOf(t, 'alone')
