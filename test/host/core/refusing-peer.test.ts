@@ -27,5 +27,5 @@ test("gives the peer's code of refusal when settled times out", async (t) => {
   const { clock, host } = refused()
   const failure = host.settled({ timeoutMs: 1_000 }).then(() => '', String)
   clock.run(1_000)
-  t.match(await failure, /peer as body/)
+  t.match(await failure, /"peer" refuses .*"body"/)
 })

@@ -29,7 +29,7 @@ export const clocks: Case[] = [{
     await world.run(minute)
     t.deepEqual([bob.store.register('tariff').value, callsIn([bob.store])], [undefined, [1]], 'counts need no clock')
     t.deepEqual([doubtsOf(ann.store), obstaclesOf(ann.store)], [['refused'], ['refused']])
-    t.match(await world.wait(outcomeOf(ann.store)), /as skew/)
+    t.match(await world.wait(outcomeOf(ann.store)), /refuses .*"skew"/)
     aheadMs = 0
     await world.run(70 * second)
     for (const tariff of tariffs) t.deepEqual(tariff.read(), { coherent: true, value: 'low' })
