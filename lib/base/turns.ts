@@ -20,10 +20,12 @@ export function turnOf(time: Time): Promise<void> {
 }
 
 /**
+ * Calls `run` after other tasks have had a turn.
+ *
  * In a browser, `soon` does not yield to other tasks. A timer does, but a chain of timers waits 4 ms
  * for each. `postTask` does not wait, but would leave the zone of zone.js.
  */
-function afterTurn(time: Time, run: () => void): void {
+export function afterTurn(time: Time, run: () => void): void {
   const { scheduler } = globalThis as { scheduler?: { postTask?(run: () => void): unknown } }
   if ('setImmediate' in globalThis) time.soon(run)
   else if (time === realTime && scheduler?.postTask !== undefined && !('Zone' in globalThis)) scheduler.postTask(run)

@@ -15,7 +15,7 @@ export class IdIndex implements Finder, Watcher {
     list.watch('id', this)
   }
 
-  get isComplete(): boolean {
+  hasFound(): boolean {
     return this.list.isComplete
   }
 

@@ -1,6 +1,7 @@
 /**
  * Public API of `pull-gossip/records`.
  */
+export { asStored } from './as-stored.js'
 export { records, signedRecords } from './open.js'
 export { presence } from './presence/open.js'
 export type { Presence } from './presence/presence.js'

@@ -1,7 +1,7 @@
 /**
  * Runs work in slices, which a caller that cannot wait may finish at once.
  */
-import { atOnce, sliceSteps, type Work } from '../base/slices.js'
+import { sliceSteps, type Work } from '../base/slices.js'
 import type { Time } from '../base/time.js'
 import { inSlices } from '../base/turns.js'
 
@@ -23,8 +23,9 @@ export class Job {
     this.#done = inSlices(this.time, all)
   }
 
-  finish(): void {
-    if (this.#work !== null) atOnce(this.#work)
+  /** Works without a pause, until nothing is left or `isEnough` says so. */
+  finish(isEnough = (): boolean => false): void {
+    for (let isLeft = true; isLeft && !isEnough();) isLeft = this.#work?.next().done === false
   }
 
   async done(): Promise<void> {
