@@ -53,7 +53,7 @@ export function presence<Who = Json, Input = Who>(
 function checkPlace(store: BasicStore, place: string, naming: Naming): void {
   const { host, clock } = portOf(store)
   if (naming.sort === 'timeline' && isServerName(place))
-    throw misuse('the presence of a signed store cannot be kept from pages: use a prefix without "_server/"')
+    throw misuse('the presence of a signed store cannot be hidden from clients: use a prefix without "_server/"')
   checkPrefixFits('presence', store, place, stayName(visitorAt('', host, naming), clock()))
 }
 
