@@ -5,7 +5,8 @@
 import React from 'react'
 import test from 'tape'
 import { useValue, type Subscribable } from '../../lib/adapters/react.js'
-import { records } from '../../lib/records/index.js'
+import { asStored, records } from '../../lib/records/index.js'
+import { countingSchema, fill, longRows } from '../records/lists.js'
 import { Clock } from '../support/clock.js'
 import { storeAt } from '../support/stores.js'
 import { thrown } from '../support/thrown.js'
@@ -151,4 +152,20 @@ test("does not block a render for a long list's scan, also when another list is 
   root.render(() => useValue(records(store, 'chat/').newest(1)).map(({ n }) => n))
   clock.run(100)
   t.deepEqual(root.shown, [[], [2_999]])
+})
+
+test('renders a count and a window later, instead of blocking, when a view of their field is ready', async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'page')
+  fill(store, 'post/', longRows, (i) => (i === 0 ? {} : { parent: `p${i}` }))
+  const schema = countingSchema()
+  const posts = records(store, 'post/', asStored(schema, ['parent']))
+  posts.get('')
+  await posts.where('parent', 'p1').newest(0).ready()
+  const [count, window] = [new Root(), new Root()]
+  count.render(() => useValue(posts.where('parent', null).count))
+  window.render(() => useValue(posts.where('parent', null).newest(1)).length)
+  t.ok(schema.reads < longRows / 4, `${schema.reads} rows were read`)
+  clock.run(100)
+  t.deepEqual([count.shown, window.shown], [[undefined, 1], [0, 1]])
 })

@@ -3,7 +3,9 @@
  */
 import pull from 'pull-stream'
 import type { ChangeView, Store } from '../../index.js'
+import type { Json } from '../../lib/base/json.js'
 import type { LiveRows } from '../../lib/records/index.js'
+import { runPromises, type Clock } from '../support/clock.js'
 
 export const day = 86_400_000
 
@@ -20,4 +22,28 @@ export function cellsOf(store: Store): ChangeView[] {
 
 export function holdsText(store: Store, text: string): boolean {
   return JSON.stringify(cellsOf(store)).includes(text)
+}
+
+/** A list with so many rows is searched while its index is built. */
+export const longRows = 2_100
+
+/** Writes rows as a restart would find them: no list has seen them. */
+export function fill(store: Store, prefix: string, count: number, rowOf: (i: number) => Json): void {
+  for (let i = 0; i < count; i += 1) store.register(`${prefix}${String(i).padStart(29, '0')}1`).write(rowOf(i))
+}
+
+/** A schema that accepts all rows, and counts them. */
+export function countingSchema() {
+  const validate = (value: unknown) => {
+    schema.reads += 1
+    return { value: value as Record<string, string> }
+  }
+  const schema = { 'reads': 0, '~standard': { validate } }
+  return schema
+}
+
+/** Runs one turn of the event loop, and then its promises. Each piece of background work gets one slice. */
+export async function runTurn(clock: Clock): Promise<void> {
+  for (const run of clock['turn'].splice(0)) run()
+  await runPromises()
 }

@@ -34,7 +34,7 @@ export function playViewHistory(mode: Mode, seed: number): void {
   new ViewHistory(mode, new Chance(seed)).play()
 }
 
-function matches(value: unknown, key: unknown): boolean {
+export function matches(value: unknown, key: unknown): boolean {
   if (!Array.isArray(value)) return (value ?? null) === key
   return value.length === 0 ? key === null : value.includes(key)
 }

@@ -4,7 +4,7 @@
 import { setTimeout } from 'node:timers/promises'
 import test from 'tape'
 import { z } from 'zod'
-import { createStore, link, type Store } from '../../index.js'
+import { createStore, link } from '../../index.js'
 import { hiddenIdentitiesOf } from '../../lib/host/core/hidden-identities.js'
 import { presence, records, type LiveRows, type Records } from '../../lib/records/index.js'
 import { ann, bob, hostOf } from '../signed/hosts.js'
@@ -14,7 +14,7 @@ import { heapAfterGc } from '../support/gc.js'
 import { slow } from '../support/slow.js'
 import { codeOf, storeAt, storesAt } from '../support/stores.js'
 import { refuses } from '../support/thrown.js'
-import { holdsText, titles } from './lists.js'
+import { countingSchema, fill, holdsText, titles } from './lists.js'
 import { playViewHistory } from './view-history.js'
 
 const Post = z.object({ title: z.string(), parent: z.string().optional(), tags: z.array(z.string()).default([]) })
@@ -23,21 +23,6 @@ function start() {
   const clock = new Clock()
   const store = storeAt(clock, 'ann')
   return { clock, store, posts: records(store, 'post/', Post) }
-}
-
-/** Writes rows as a restart would find them: no list has seen them. */
-function fill(store: Store, prefix: string, count: number, rowOf: (i: number) => Record<string, string>): void {
-  for (let i = 0; i < count; i += 1) store.register(`${prefix}${String(i).padStart(29, '0')}1`).write(rowOf(i))
-}
-
-/** A schema that accepts all rows, and counts them. */
-function countingSchema() {
-  const validate = (value: unknown) => {
-    schema.reads += 1
-    return { value: value as Record<string, string> }
-  }
-  const schema = { 'reads': 0, '~standard': { validate } }
-  return schema
 }
 
 /** Finalizers run in a later turn than the collection. */

@@ -7,6 +7,7 @@ import { expiry } from './expiry.js'
 import { polls } from './polls.js'
 import { restores } from './restores.js'
 import { rollouts } from './rollouts.js'
+import { searches } from './searches.js'
 import { writes } from './writes.js'
 
-export const stories = { ...writes, ...polls, ...restores, ...compactions, ...expiry, ...rollouts, ...existence }
+export const stories = { ...writes, ...polls, ...restores, ...compactions, ...expiry, ...rollouts, ...existence, ...searches }
