@@ -20,8 +20,8 @@ export type Visited = {
   result: unknown
   /** The CPU of all the browser's processes. */
   cpuMs: number
-  /** If the script has called `alert`, which stops the page: its text, and the renderers' CPU until then. */
-  mark?: { text: string; pageCpuMs: number } | undefined
+  /** Each call of `alert`, which stops the page: its text, and the renderers' CPU until then. */
+  marks: { text: string; pageCpuMs: number }[]
 }
 
 /** Loads the page again, with its stored data, and awaits an expression in it. */
@@ -90,14 +90,14 @@ async function visitsOf(page: Page, url: string): Promise<Visit> {
       const counted = (await processes()).filter((one) => type === undefined || one.type === type)
       return counted.reduce((sum, { id, cpuTime }) => sum + 1_000 * (cpuTime - (before.get(id) ?? 0)), 0)
     }
-    let mark: Visited['mark']
+    const marks: Visited['marks'] = []
     page.removeAllListeners('dialog').on('dialog', (dialog) => {
       void cpuMsOf('renderer').then((pageCpuMs) => {
-        mark = { text: dialog.message(), pageCpuMs }
+        marks.push({ text: dialog.message(), pageCpuMs })
         return dialog.dismiss()
       })
     })
     const result = await page.evaluate(expression)
-    return { result, cpuMs: await cpuMsOf(), mark }
+    return { result, cpuMs: await cpuMsOf(), marks }
   }
 }

@@ -127,10 +127,27 @@ const lines: readonly Line[] = [
   },
   { what: 'The same in version 0.8.0, which has no image', row: 'social', unit: 'ms', ours: '0.8.0 at 30,000: a start, ms' },
   ofSocial('CPU of the first thread after that start', 'ms', 'the first thread'),
-  ofSocial('CPU of a further thread', 'ms', 'a further thread'),
+  {
+    what: 'The same with a schema and [`asStored`](records.md#the-first-views-of-a-long-list)',
+    row: 'social',
+    unit: 'ms',
+    ours: 'ours with asStored at 30,000: the first thread, ms'
+  },
+  {
+    what: 'The same with a schema, without `asStored`',
+    row: 'social',
+    unit: 'ms',
+    ours: 'ours with a schema at 30,000: the first thread, ms'
+  },
+  ofSocial('CPU of a second thread, right after the first', 'ms', 'the second thread'),
+  ofSocial('CPU in the background after these threads, which builds our index', 'ms', 'background work for threads'),
+  ofSocial('CPU of a further thread, when that work is done', 'ms', 'a further thread'),
   ofSocial('CPU of the first hashtag', 'ms', 'the first hashtag'),
+  ofSocial('CPU in the background after the first hashtags', 'ms', 'background work for hashtags'),
   ofSocial('Heap of that process', 'MB', 'heap'),
   ofSocial('CPU of that start with 300,000 items', 'ms', 'a start', '300,000'),
+  ofSocial('CPU of the first thread with 300,000 items', 'ms', 'the first thread', '300,000'),
+  ofSocial('CPU in the background after the first threads', 'ms', 'background work for threads', '300,000'),
   ofSocial('Heap with 300,000 items', 'MB', 'heap', '300,000'),
   {
     what: 'Start of the CLI, until its first answer',

@@ -15,6 +15,8 @@ import { untilImaged } from '../images.js'
 import { measure, networkOf, people, screen, threadsOf, words, type Item, type Person, type Thread } from '../social/network.js'
 import type { Pub } from '../social/page.js'
 
+export type SchemaChoice = 'none' | 'zod' | 'asStored'
+
 type Keys = Awaited<ReturnType<typeof Signed.createKeys>>
 type Post = { text: string; at: number; parent?: string; tags?: string[] }
 
@@ -22,7 +24,7 @@ const [folder = '', packageFolder = ''] = process.argv.slice(2)
 const root = pathToFileURL(`${packageFolder}/`)
 const { createStore, link } = await built<typeof Main>('index', root)
 const { openJournal } = await built<typeof Journals>('journal', root)
-const { records } = await built<typeof Records>('records', root)
+const { records, asStored } = await built<typeof Records>('records', root)
 const { createKeys, signed } = await built<typeof Signed>('signed', root)
 
 const [journal, keysFile, net] = [join(folder, 'journal'), join(folder, 'keys.json'), 'social']
@@ -52,6 +54,14 @@ async function publish(pub: Main.Store, own: Keys, person: Person, friends: stri
   await store.settled()
   cut()
   await store.close()
+}
+
+/** With `asStored`, the schema declares only `parent`, as an app must whose schema computes the tags. */
+async function schemaOf(choice: SchemaChoice) {
+  if (choice === 'none') return undefined
+  const { z } = await import('zod')
+  const Post = z.object({ text: z.string(), at: z.number(), parent: z.string().optional(), tags: z.array(z.string()).optional() })
+  return choice === 'asStored' ? asStored(Post, ['parent']) : Post
 }
 
 const deeds = {
@@ -88,7 +98,8 @@ const deeds = {
     await pub.settled({ disk: true })
   },
 
-  async measure(threads: Thread[]): Promise<Record<string, number>> {
+  async measure(threads: Thread[], choice: SchemaChoice = 'none'): Promise<Record<string, number>> {
+    const schema = await schemaOf(choice)
     const { options } = await readKeys()
     let store: Main.Store
     // Holds the views, as an app does. Their indexes would be collected otherwise.
@@ -97,7 +108,7 @@ const deeds = {
       views.push(view)
       return (await view.ready()).length
     }
-    const posts = () => records<Post>(store, 'post/')
+    const posts = () => records(store, 'post/', schema)
     return measure({
       async start() {
         store = createStore({ ...options, journal: await openJournal(journal) })

@@ -46,8 +46,9 @@ async function measure(visit: Visit, count: number): Promise<Record<(typeof step
   for (const { result } of [joined, reloaded]) {
     if (result !== count) throw new Error(`the page has ${String(result)} of ${count} messages`)
   }
-  if (joined.mark === undefined) throw new Error('the page never showed the newest messages')
-  const { pageCpuMs, text } = joined.mark
+  const mark = joined.marks.at(-1)
+  if (mark === undefined) throw new Error('the page never showed the newest messages')
+  const { pageCpuMs, text } = mark
   return { 'first screen': pageCpuMs, 'first screen, elapsed': Number(text), join: joined.cpuMs, reload: reloaded.cpuMs }
 }
 

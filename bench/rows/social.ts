@@ -1,6 +1,6 @@
 /**
- * Measures a Scuttlebutt-like app of 300 people: in Node beside ssb-db2, and in Chromium. Version
- * 0.8.0, which has no image, runs in Node too, and the pages of 0.7.0 run at the smaller size.
+ * Measures a Scuttlebutt-like app of 300 people: in Node beside ssb-db2, and in Chromium. Releases run
+ * too: 0.8.0 has no image, the views of 0.9.0 wait for their index, and the pages of 0.7.0 have no `keepNode`.
  */
 import { cpSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
@@ -12,14 +12,17 @@ import { root } from '../built.js'
 import { atMost, ratio, type Figure, type Outcome, type Verdict } from '../figures.js'
 import { inFolder } from '../folder.js'
 import type { Host } from '../host.js'
-import type { Deeds } from '../processes/social.js'
+import type { Deeds, SchemaChoice } from '../processes/social.js'
 import type { Thread } from '../social/network.js'
 import { measurePage } from '../social/page.js'
 
 type Measured = { figures: Map<string, Figure>; notes: string[] }
 
 const today = fileURLToPath(root)
-const [release, pagesRelease] = ['0.8.0', '0.7.0'] as const
+const [release, viewsRelease, pagesRelease] = ['0.8.0', '0.9.0', '0.7.0'] as const
+const [declared, undeclared] = ['ours with asStored', 'ours with a schema']
+/** These read the journal of `ours`. */
+const schemas = new Map<string, SchemaChoice>([[declared, 'asStored'], [undeclared, 'zod']])
 /** Our start when the host was killed, and has received so many posts since its image. */
 const [killed, tailPosts] = ['ours after a kill', 700]
 const deadlineMs = 900_000
@@ -32,21 +35,23 @@ const besideDb2 = [
   'a start and both first views, ms',
   'heap, MB'
 ]
+const aimsBesideDb2: Record<string, number> = { 'a start, ms': 1, 'the first thread, ms': 1.5 }
 
 const at = (system: string, count: number): string => `${system} at ${count.toLocaleString('en')}`
+const pageOf = (version: string): string => `a page of ${version}`
 
 export async function social(bench: Bench): Promise<Outcome> {
   const small = bench.size(30_000, 3_000)
   const hasDb2 = bench.canRun('ssb-db2', 'ssb-db2')
   const hasChromium = inChromium(bench, ['pages']).length > 0
-  const [released, releasedPages] = [folderOf(bench, release), hasChromium ? folderOf(bench, pagesRelease) : undefined]
+  const releases = foldersOf(bench, hasChromium ? [release, viewsRelease, pagesRelease] : [release, viewsRelease])
   const measured: Measured[] = []
   for (const count of [small, 10 * small]) {
     await inFolder(async (folder) => {
-      const size = new Size(bench, count, folder, released, count === small)
+      const size = new Size(bench, count, folder, releases, count === small)
       await Promise.all([size.fill('ours'), hasDb2 && size.fill('ssb-db2')])
       measured.push(await size.measureNode())
-      if (hasChromium) measured.push(await size.measurePages(count === small ? releasedPages : undefined))
+      if (hasChromium) measured.push(await size.measurePages())
     })
   }
   const figures = new Map(measured.flatMap((one) => [...one.figures]))
@@ -59,14 +64,17 @@ export async function social(bench: Bench): Promise<Outcome> {
   }
 }
 
-/** The folder of a released package; undefined if it cannot be built here. */
-function folderOf(bench: Bench, version: Version): string | undefined {
-  const { project, why } = openRelease(version)
-  if (why !== null) bench.remarks.push(`${version} is left out: ${why}`)
-  return project?.path('')
+/** The folders of released packages by version, without those that cannot be built here. */
+function foldersOf(bench: Bench, versions: Version[]): Map<string, string> {
+  const folders = new Map<string, string>()
+  for (const { version, project, why } of versions.map(openRelease)) {
+    if (project === null) bench.remarks.push(`${version} is left out: ${why}`)
+    else folders.set(version, project.path(''))
+  }
+  return folders
 }
 
-/** The stored network at one size. `released` is the folder of the released package, if that is measured. */
+/** The stored network at one size. */
 class Size {
   private readonly threads = new Map<string, Thread[]>()
 
@@ -74,7 +82,7 @@ class Size {
     private readonly bench: Bench,
     private readonly count: number,
     private readonly folder: string,
-    private readonly released: string | undefined,
+    private readonly releases: ReadonlyMap<string, string>,
     private readonly isSmall: boolean
   ) {}
 
@@ -87,15 +95,18 @@ class Size {
 
   /** Each start has a new process. After a kill, only the start is measured. */
   async measureNode(): Promise<Measured> {
-    if (this.released !== undefined) this.copyOurs(release, this.threads.get('ours') ?? [])
+    const threads = this.threads.get('ours') ?? []
+    for (const version of [release, viewsRelease]) if (this.releases.has(version)) this.copyOurs(version, threads)
     if (this.isSmall) this.copyOurs(killed, [])
     await this.run('ours', (host) => host.do('image'))
+    if (this.releases.has(viewsRelease)) await this.run(viewsRelease, (host) => host.do('image'))
     if (this.isSmall) {
+      for (const system of schemas.keys()) this.threads.set(system, threads)
       await this.run(killed, (host) => host.do('image'))
       await this.run(killed, (host) => host.do('addTail', tailPosts))
     }
-    return this.interleaved([...this.threads.keys()], this.isSmall ? 3 : 1, (system) => {
-      return this.run(system, (host) => host.do('measure', this.threads.get(system) ?? []))
+    return this.interleaved([...this.threads.keys()], this.isSmall ? 5 : 1, (system) => {
+      return this.run(system, (host) => host.do('measure', this.threads.get(system) ?? [], schemas.get(system) ?? 'none'))
     })
   }
 
@@ -112,12 +123,12 @@ class Size {
     return result
   }
 
-  measurePages(released: string | undefined): Promise<Measured> {
-    const pages = released === undefined ? ['a page'] : ['a page', `a page of ${pagesRelease}`]
-    return this.interleaved(pages, released === undefined ? 1 : 3, async (page) => {
+  measurePages(): Promise<Measured> {
+    const pages = new Map([['a page', today]])
+    for (const [version, folder] of this.releases) if (this.isSmall && version !== release) pages.set(pageOf(version), folder)
+    return this.interleaved([...pages.keys()], pages.size === 1 ? 1 : 3, async (page) => {
       const pub = await (await this.fork('ours')).do('listen')
-      if (page === 'a page') return measurePage(today, pub, this.threads.get('ours')?.[0])
-      return measurePage(released ?? '', pub, undefined)
+      return measurePage(pages.get(page) ?? '', pub, page === pageOf(pagesRelease) ? undefined : this.threads.get('ours')?.[0])
     })
   }
 
@@ -128,37 +139,39 @@ class Size {
 
   private async fork(system: string) {
     const script = system === 'ssb-db2' ? 'social-db2' : 'social'
-    const packageFolder = system === release ? this.released ?? '' : today
-    const host = await this.bench.fork<Deeds>(script, system, join(this.folder, system), packageFolder)
+    const folder = join(this.folder, schemas.has(system) ? 'ours' : system)
+    const host = await this.bench.fork<Deeds>(script, system, folder, this.releases.get(system) ?? today)
     host.deadlineMs = deadlineMs
     return host
   }
 }
 
 function verdictsOf(figures: Map<string, Figure>, small: number): Verdict[] {
+  const sizes = [small, 10 * small]
   const get = (system: string, count: number, part: string) => figures.get(`${at(system, count)}: ${part}`)
-  const rival = [small, 10 * small].flatMap((count) => besideDb2.flatMap((part) => {
-    const what = `${at(part.replace(/, \w+$/, ''), count)}: ours / ssb-db2`
-    const aim = count === small && part === 'a start, ms' ? atMost(1) : undefined
-    return ratio(what, get('ours', count, part), get('ssb-db2', count, part), aim)
-  }))
-  const inNode = (system: string, count: number, part: string, aim: number): Verdict[] => {
-    const what = `${at(part.replace(/, \w+$/, ''), count)}: ${system} / ${release}`
-    return ratio(what, get(system, count, part), get(release, count, part), atMost(aim))
+  const inNode = (system: string, other: string, count: number, part: string, aim?: number): Verdict[] => {
+    const what = `${at(part.replace(/, \w+$/, ''), count)}: ${system} / ${other}`
+    return ratio(what, get(system, count, part), get(other, count, part), aim === undefined ? null : atMost(aim))
   }
-  const inPage = (what: string, part: string, aim: number): Verdict[] =>
-    ratio(
-      `${what}: today / ${pagesRelease}`,
-      get('a page', small, part),
-      get(`a page of ${pagesRelease}`, small, part),
-      atMost(aim)
-    )
+  const inPage = (version: string, part: string, aim: number): Verdict[] => {
+    const what = `${part.replace(/, ms$/, '')} in Chromium: today / ${version}`
+    return ratio(what, get('a page', small, part), get(pageOf(version), small, part), atMost(aim))
+  }
+  const rival = sizes.flatMap((count) =>
+    besideDb2.flatMap((part) => inNode('ours', 'ssb-db2', count, part, count === small ? aimsBesideDb2[part] : undefined))
+  )
   return [
     ...rival,
-    ...[small, 10 * small].flatMap((count) => inNode('ours', count, 'a start, ms', 0.15)),
-    ...inNode(killed, small, 'a start, ms', 0.25),
-    ...[small, 10 * small].flatMap((count) => inNode('ours', count, 'a start and the first thread, ms', 0.5)),
-    ...inPage('a first sync in Chromium', 'a first sync, ms', 0.33),
-    ...inPage('a reload in Chromium', 'a reload, ms', 0.5)
+    ...inNode(declared, 'ssb-db2', small, 'the first thread, ms', 1.5),
+    ...inNode(undeclared, 'ssb-db2', small, 'the first thread, ms'),
+    ...sizes.flatMap((count) => inNode('ours', release, count, 'a start, ms', 0.15)),
+    ...inNode(killed, release, small, 'a start, ms', 0.25),
+    ...sizes.flatMap((count) => inNode('ours', release, count, 'a start and the first thread, ms', 0.5)),
+    ...inNode('ours', viewsRelease, small, 'the first hashtag, ms', 0.1),
+    ...sizes.flatMap((count) => inNode('ours', viewsRelease, count, 'a start and both first views, ms', 0.3)),
+    ...['a further thread, ms', 'a further hashtag, ms'].flatMap((part) => inNode('ours', viewsRelease, small, part)),
+    ...inPage(pagesRelease, 'a first sync, ms', 0.33),
+    ...inPage(pagesRelease, 'a reload, ms', 0.5),
+    ...inPage(viewsRelease, 'the first thread, ms', 0.1)
   ]
 }

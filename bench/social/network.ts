@@ -73,14 +73,25 @@ async function cpuOf(read: () => Promise<number>, rows: number): Promise<number>
   return cpuMs() - beforeMs
 }
 
-/** The CPU of the first read, and the mean of the others. */
+/**
+ * The CPU of the first read, and of a second one right after it. Then that of the work which goes on in
+ * the background, and the mean of the other reads when that work is done.
+ */
 async function cpuOfEach(what: string, reads: (() => Promise<number>)[]): Promise<Record<string, number>> {
   await quiet()
   const spent: number[] = []
-  for (const read of reads) spent.push(await read())
-  const [first = NaN, ...further] = spent
-  const meanMs = further.reduce((sum, ms) => sum + ms, 0) / further.length
-  return { [`the first ${what}, ms`]: first, [`a further ${what}, ms`]: meanMs }
+  for (const read of reads.slice(0, 2)) spent.push(await read())
+  const beforeMs = cpuMs()
+  await quiet()
+  const backgroundMs = cpuMs() - beforeMs
+  for (const read of reads.slice(2)) spent.push(await read())
+  const [first = NaN, second = NaN, ...further] = spent
+  return {
+    [`the first ${what}, ms`]: first,
+    [`the second ${what}, ms`]: second,
+    [`background work for ${what}s, ms`]: backgroundMs,
+    [`a further ${what}, ms`]: further.reduce((sum, ms) => sum + ms, 0) / further.length
+  }
 }
 
 /** Measures a start, and then the views of these threads and of as many hashtags. Without threads, only the start. */

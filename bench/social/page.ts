@@ -59,12 +59,17 @@ function scriptOf(packageFolder: string, opening: string, pub: Pub): string {
     }
     globalThis.read = async ({ id, replies }) => {
       await reload()
+      await wait(1000)
+      alert('reloaded')
       check('replies', await show(posts.where('parent', id)), replies)
+      alert('thread')
       check('tagged posts', await show(posts.where('tags', 'tag0').newest(${screen})), ${screen})
+      // No search can find null, so these wait for the indexes.
+      await Promise.all(['parent', 'tags'].map((field) => posts.where(field, null).count.ready()))
     }`
 }
 
-/** With a thread, the page is today's, and a last visit also opens that thread and a hashtag. */
+/** With a thread, the page has `keepNode`, and a last visit opens that thread and a hashtag, and builds their indexes. */
 export function measurePage(packageFolder: string, pub: Pub, thread: Thread | undefined): Promise<Record<string, number>> {
   const script = scriptOf(packageFolder, thread === undefined ? openings.released : openings.today, pub)
   const site = { script, accept: () => {}, close: () => {} } // The page dials the pub itself.
@@ -73,7 +78,11 @@ export function measurePage(packageFolder: string, pub: Pub, thread: Thread | un
     const reloaded = await visit('reload()')
     const figures = { 'a first sync, ms': synced.cpuMs, 'a reload, ms': reloaded.cpuMs }
     if (thread === undefined) return figures
-    const { cpuMs } = await visit(`read(${JSON.stringify(thread)})`)
-    return { ...figures, 'a reload with a thread and a hashtag, ms': cpuMs, 'heap, MB': await weigh() / 1e6 }
+    const { cpuMs, marks: [before, after] } = await visit(`read(${JSON.stringify(thread)})`)
+    const views = {
+      'the first thread, ms': (after?.pageCpuMs ?? NaN) - (before?.pageCpuMs ?? NaN),
+      'a reload with a thread and a hashtag, ms': cpuMs
+    }
+    return { ...figures, ...views, 'heap, MB': await weigh() / 1e6 }
   })
 }
