@@ -74,10 +74,13 @@ test('fills a window from the newest rows when most rows have its key', async (t
   t.deepEqual([titles(window), schema.reads < longRows / 4], ['2099 2098', true])
 })
 
-test('has the newest rows in a window at its first read', (t) => {
-  const { posts } = start()
-  t.equal(titles(posts.where('parent', 'p99').newest(1)), '2099')
-  t.end()
+test('has the newest rows in a window at its first read, and the older ones when the search ends', async (t) => {
+  const { clock, posts } = start()
+  const window = posts.where('parent', 'p99').newest(5)
+  const heard = [titles(window)]
+  window.subscribe(() => heard.push(titles(window)))
+  for (let turn = 0; turn < 2; turn += 1) await runTurn(clock)
+  t.deepEqual(heard, ['2099', '2099 1099 99'])
 })
 
 for (const first of ['a ready', 'a count', 'a whole value'] as const) {
