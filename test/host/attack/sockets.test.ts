@@ -68,14 +68,22 @@ test('waits only helloMs for a hello that arrives one byte at a time', async (t)
   await letsIn(t, { node, port }, 'honest')
 })
 
-test('closes a link after timeoutMs when a frame never ends', async (t) => {
+test('closes a link after timeoutMs when a frame stops halfway', async (t) => {
   const { port } = await target(t, { pingMs: 100, timeoutMs: 500 })
   const { socket, heard, ended } = await raw(t, port)
-  socket.write(`${hello('slow')}{"a":{},"u":0}\n\n"`)
-  const drip = setInterval(() => socket.write('x'), 20)
-  t.teardown(() => clearInterval(drip))
+  socket.write(`${hello('slow')}{"a":{},"u":0}\n\n"x`)
   await ended
   t.match(heard(), /\{"b":"timeout"\}/)
+})
+
+test('closes a link at frameBytesMax when a frame never ends', async (t) => {
+  const { port } = await target(t, {})
+  const { socket, heard, ended } = await raw(t, port)
+  socket.write(`${hello('slow')}{"a":{},"u":0}\n\n"`)
+  const drip = setInterval(() => socket.write('x'.repeat(100_000)), 10)
+  t.teardown(() => clearInterval(drip))
+  await ended
+  t.match(heard(), /\{"b":"size"\}/)
 })
 
 test(
