@@ -162,6 +162,11 @@ export class RoomsConnection {
     this.rooms.streams.reviewPeers()
   }
 
+  /** @internal Why the sync does not advance, although the peer can be reached; null unless it is stalled. */
+  get stall(): GossipError | null {
+    return this.redial.stall
+  }
+
   /** @internal Calls `listener` with each new stream, before it is piped. */
   onStream(listener: (stream: RoomsStream) => void): void {
     this.streamListeners.push(listener)
