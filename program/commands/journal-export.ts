@@ -3,20 +3,19 @@
  */
 import { once } from 'node:events'
 import {
-  closeSync,
   createWriteStream,
   existsSync,
-  fsyncSync,
   lstatSync,
-  openSync,
   readlinkSync,
   realpathSync,
   renameSync,
   rmSync,
-  statSync
+  statSync,
+  type WriteStream
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { isGossipError } from '../../lib/base/errors.js'
+import { createLike } from '../../lib/journal/file/access.js'
 import { check } from '../../lib/journal/index.js'
 import { retryHeld } from '../../lib/journal/file/held.js'
 import { Snapshot } from '../../lib/journal/file/snapshot.js'
@@ -96,7 +95,7 @@ type OnProgress = (exported: { changes: number }) => void
 async function toFile(store: Store, path: string, onProgress: OnProgress): Promise<{ changes: number }> {
   try {
     const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() ?? true
-    return await (isFile ? replace(store, followLinks(path), onProgress) : write(store, path, onProgress))
+    return await (isFile ? replace(store, followLinks(path), onProgress) : write(store, createWriteStream(path), onProgress))
   } catch (error) {
     throw new Failure(`cannot write ${path}: ${messageOf(error)}.`)
   }
@@ -108,15 +107,16 @@ function followLinks(path: string): string {
   return isLink ? followLinks(resolve(realpathSync(dirname(path)), readlinkSync(path))) : path
 }
 
-/** Writes a temporary file, flushes it to the disk, and then renames it to `path`. */
+/** Writes a temporary file, flushes it to the disk, and then renames it to `path`, whose owner and mode stay. */
 async function replace(store: Store, path: string, onProgress: OnProgress): Promise<{ changes: number }> {
   const part = `${path}.part`
   try {
-    const exported = await write(store, part, onProgress)
-    // Windows syncs only a file that is open for writing.
-    const fd = openSync(part, 'r+')
-    fsyncSync(fd)
-    closeSync(fd)
+    rmSync(part, { force: true })
+    const file = createWriteStream('', { fd: createLike(part, path), flush: true })
+    const exported = await write(store, file, onProgress)
+    // The stream syncs the file before it closes it.
+    if (!file.closed) await once(file, 'close')
+    if (file.errored !== null) throw file.errored
     await retryHeld(() => renameSync(part, path))
     return exported
   } catch (error) {
@@ -125,10 +125,9 @@ async function replace(store: Store, path: string, onProgress: OnProgress): Prom
   }
 }
 
-async function write(store: Store, path: string, onProgress: OnProgress): Promise<{ changes: number }> {
-  const file = createWriteStream(path)
+async function write(store: Store, file: WriteStream, onProgress: OnProgress): Promise<{ changes: number }> {
   try {
-    await once(file, 'open')
+    if (file.pending) await once(file, 'open')
     return await store.exportTo(file, { onProgress })
   } catch (error) {
     // Pending writes fail after this; their errors add no information.
