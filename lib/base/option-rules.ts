@@ -1,10 +1,12 @@
 /**
  * Validates the options of a call by a table of rules.
  */
-import { misuse, shown, wrongOption } from './errors.js'
+import { checkKeys } from './check-keys.js'
+import { wrongOption } from './errors.js'
 import { isObject } from './json.js'
 import { isWhole } from './limits.js'
-import { didYouMean } from './typos.js'
+
+export { checkKeys }
 
 /** A validation rule: its description for error messages, and its test. */
 export type Rule = readonly [must: string, fits: (value: unknown) => boolean]
@@ -36,15 +38,6 @@ export function hasCalls(value: unknown, calls: readonly string[]): boolean {
 /** Validates one value. `name` is used in the error message. */
 export function check(name: string, [must, fits]: Rule, value: unknown): void {
   if (!fits(value)) throw wrongOption(name, must, value)
-}
-
-/** Refuses unknown option names. A misspelt option would otherwise be ignored silently. */
-export function checkKeys(given: unknown, known: readonly string[], callee: string): void {
-  if (!isObject(given)) throw misuse(`${callee} takes an object of options, not ${shown(given)}`)
-  for (const key of Object.keys(given)) {
-    if (!known.includes(key))
-      throw misuse(`${callee} has no option ${shown(key)}${didYouMean(key, known)}; it has ${known.join(', ')}`)
-  }
 }
 
 /**

@@ -3,7 +3,7 @@
  */
 import { wrongOption } from './errors.js'
 import { isObject } from './json.js'
-import { checkKeys } from './option-rules.js'
+import { checkKeys } from './check-keys.js'
 
 /** Which names a query lists, and in which order. */
 export type Query = {

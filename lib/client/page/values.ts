@@ -6,7 +6,7 @@ import { misuse, shownWrong, wrongOption, type GossipError } from '../../base/er
 import { isObject, textOf, type Json } from '../../base/json.js'
 import { Shown } from '../../base/inspectable.js'
 import { runUnnested } from '../../base/unnested.js'
-import { checkKeys } from '../../base/option-rules.js'
+import { checkKeys } from '../../base/check-keys.js'
 import { checkName } from './checks.js'
 import type { PendingIndex, Write } from './pending.js'
 import { elementBytesMax, type Expiry, type Hello, type Row, type Topic } from '../../protocol/wire/client-messages.js'

@@ -1,0 +1,15 @@
+/**
+ * Checks the names of a call's options. A client loads only this, and not the rules for their values.
+ */
+import { misuse, shown } from './errors.js'
+import { isObject } from './json.js'
+import { didYouMean } from './typos.js'
+
+/** Refuses unknown option names. A misspelt option would otherwise be ignored silently. */
+export function checkKeys(given: unknown, known: readonly string[], callee: string): void {
+  if (!isObject(given)) throw misuse(`${callee} takes an object of options, not ${shown(given)}`)
+  for (const key of Object.keys(given)) {
+    if (!known.includes(key))
+      throw misuse(`${callee} has no option ${shown(key)}${didYouMean(key, known)}; it has ${known.join(', ')}`)
+  }
+}
