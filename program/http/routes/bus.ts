@@ -7,7 +7,8 @@
 import { createHash } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
-import { isGossipError } from '../../../lib/base/errors.js'
+import { isGossipError, reasonIn } from '../../../lib/base/errors.js'
+import { keptNote } from '../../../lib/host/core/ack-waiter.js'
 import type { Doubt } from '../../../lib/host/core/coherence.js'
 import type { Json } from '../../../lib/base/json.js'
 import { argsMax, drainMs, settleMsMax } from '../../common/limits.js'
@@ -196,7 +197,7 @@ async function acknowledged({ bus }: Heard, timeoutMs: number): Promise<true | s
     return isLost ? 'hosts that were away may lack it, and it is kept no longer' : true
   } catch (error) {
     if (isGossipError(error) && error.code === 'ERR_TIMEOUT') {
-      return error.message.replace(/^ERR_TIMEOUT: | The write is kept here.*$/g, '')
+      return reasonIn(error).replace(` ${keptNote}`, '')
     }
     if (isGossipError(error) && error.code === 'ERR_CLOSED') return 'closed'
     throw error
