@@ -22,7 +22,9 @@ test('replicates every kind through a relay when all are followed', (t) => {
   a.register(`${ann.id}/name`).write({ first: 'Änn' })
   a.set('tags').add('x')
   a.use(slidingWindow, 'calls').add(3)
+  a.use(slidingWindow, 'calls', { spanMs: 5_000 }).add(4)
   clock.run(500)
+  t.equal(b.use(slidingWindow, 'calls', { spanMs: 5_000 }).value, 4)
   t.deepEqual(
     [b.counter('n').value, b.register(`${ann.id}/name`).value, b.set('tags').values(), b.use(slidingWindow, 'calls').value],
     [3, { first: 'Änn' }, ['x'], 3]
