@@ -4,6 +4,7 @@
  */
 import test, { type Test } from 'tape'
 import { createFlood, createGossip, createStore, link, type Store, type StreamOptions } from '../../../index.js'
+import { createKeys, followGraph, signed } from '../../../lib/signed/index.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { Process } from '../../rooms/world/process.js'
@@ -304,4 +305,25 @@ test('says that no peer is connected when settled times out without one', async 
   const outcome = server.settled({ timeoutMs: 50 }).then(String, String)
   clock.run(50)
   t.match(await outcome, /ERR_TIMEOUT: No peer is connected, .* 50 ms\. The write is kept here/)
+})
+
+test('has the posts of friends of friends when it is ready, in a signed store with a follow graph', slow, async (t) => {
+  const open = async (keys: Awaited<ReturnType<typeof createKeys>>, friend: string, hops: number): Promise<Store> => {
+    const graph = followGraph({ hops })
+    const store = createStore({ net: 'lunch', signed: await signed({ keys, follow: graph }) })
+    t.teardown(() => store.close())
+    graph.follow(friend)
+    store.counter('calls').increment()
+    return store
+  }
+  const [ann, bob, eve, zoe] = [await createKeys(), await createKeys(), await createKeys(), await createKeys()]
+  const [far, middle, near] = [await open(zoe, ann.id, 1), await open(eve, zoe.id, 1), await open(bob, eve.id, 2)]
+  link(far, middle)
+  await far.settled()
+  link(middle, near)
+  await near.ready()
+  const newcomer = await open(ann, bob.id, 3)
+  join(newcomer.createStream(), near.createStream())
+  await newcomer.ready()
+  t.equal(newcomer.counter('calls').value, 4)
 })
