@@ -10,7 +10,7 @@ import { connect, createServer, type Connection } from '../../lib/transport/tcp.
 type Ends = Pick<Connection, 'source' | 'sink'>
 
 const ways: Record<string, (connection: Connection) => Ends> = {
-  'wrapped with toPull.duplex': (connection) => toPull.duplex(connection as unknown as Duplex) as Ends,
+  'wrapped with toPull.duplex': (connection) => toPull.duplex(connection as unknown as Duplex),
   'copied with a spread': (connection) => ({ ...connection })
 }
 
@@ -26,7 +26,7 @@ for (const [way, wrap] of Object.entries(ways)) {
     const { source, sink } = wrap(connect(server.address()?.port ?? 0, '127.0.0.1'))
     sink(pull.values(sent) as Connection['source'])
     const back = await new Promise<Uint8Array[]>((resolve, reject) => {
-      pull.collect<Uint8Array>((error, chunks) => (error ? reject(error) : resolve(chunks)))(source as pull.Source<Uint8Array>)
+      pull.collect<Uint8Array>((error, chunks) => (error ? reject(error) : resolve(chunks)))(source)
     })
     t.ok(Buffer.concat(back).equals(Buffer.concat(sent)))
   })
