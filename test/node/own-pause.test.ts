@@ -19,8 +19,8 @@ import { warningsIn } from '../support/warnings.js'
 /** Longer than every timeout. */
 const pauseMs = 61_000
 
-async function serve(t: Test, host: Parameters<typeof replicate>[0], options = {}): Promise<number> {
-  const server = createServer((tcp) => replicate(host, tcp, options))
+async function serve(t: Test, onConnection: Parameters<typeof createServer>[0]): Promise<number> {
+  const server = createServer(onConnection)
   t.teardown(() => void server.close())
   await new Promise((resolve) => server.listen(0, '127.0.0.1', resolve))
   return (server.address() as AddressInfo).port
@@ -49,7 +49,7 @@ test('delivers the write of a piped store that pauses after it has dialled', asy
   const server = createStore({ host: 'server' })
   const client = createStore({ host: 'client', expect: ['server'], time })
   t.teardown(() => Promise.all([client.close(), server.close()]))
-  replicate(client, connect(await serve(t, server), '127.0.0.1'))
+  replicate(client, connect(await serve(t, (tcp) => replicate(server, tcp)), '127.0.0.1'))
   time.pause(pauseMs)
   client.counter('calls').increment()
   t.deepEqual(await soon(client.settled()), ['server'])
@@ -59,7 +59,7 @@ test('delivers the write of piped rooms that pause after they have dialled', asy
   const time = new SkippingTime()
   const [client, server] = [await roomsOf(t, 'client', time), await roomsOf(t, 'server')]
   const room = await client.open('lunch')
-  replicate(client, connect(await serve(t, server, { allow: true }), '127.0.0.1'), { want: true })
+  replicate(client, connect(await serve(t, (tcp) => replicate(server, tcp, { allow: true })), '127.0.0.1'), { want: true })
   time.pause(pauseMs)
   room.counter('calls').increment()
   t.deepEqual(await soon(room.settled({ peers: 1 })), ['server'])
@@ -68,7 +68,7 @@ test('delivers the write of piped rooms that pause after they have dialled', asy
 test('keeps the first dial of rooms that pause while they dial', async (t) => {
   const time = new SkippingTime()
   const [client, server] = [await roomsOf(t, 'client', time), await roomsOf(t, 'server')]
-  const connection = client.connect(`tcp://127.0.0.1:${await serve(t, server, { allow: true })}`)
+  const connection = client.connect(`tcp://127.0.0.1:${await serve(t, (tcp) => replicate(server, tcp, { allow: true }))}`)
   const errors: unknown[] = []
   connection.status.subscribe(() => connection.status.value.error && errors.push(connection.status.value.error))
   time.pause(pauseMs)

@@ -3,6 +3,7 @@
  */
 import { MemoryLevel } from 'memory-level'
 import test from 'tape'
+import type { Store } from '../../index.js'
 import { replicate } from '../../lib/adapters/stream/index.js'
 import { limits } from '../../lib/base/limits.js'
 import type { Source, SourceCallback } from '../../lib/base/pull.js'
@@ -26,7 +27,7 @@ for (const [sort, create] of Object.entries(hosts)) {
     let read: SourceCallback<Uint8Array> = () => {}
     const source: Source<Uint8Array> = (abort, cb) => (abort ? cb(abort) : void (read = cb))
     const sink = (next: Source<unknown>): void => next(null, (end) => void (end || clock.soon(() => sink(next))))
-    replicate(host, { source, sink }, { ...options, onEnd: (error) => ends.push(codeOf(error)) })
+    replicate(host as Store, { source, sink }, { ...options, onEnd: (error) => ends.push(codeOf(error)) })
     await new Promise(setImmediate)
     const send = (text: string, thenMs: number): void => {
       read(null, Buffer.from(text))
