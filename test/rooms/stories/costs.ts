@@ -171,14 +171,17 @@ export const costStories = {
     right: { pending: ['broken'], isLean: true, sessions: [3, 10] },
     isSlow: true,
     async play(world) {
-      const options = (name: string) => (name === 'broken' ? { net: '' } : {})
+      // Only large values make the first frames of a session large.
+      const large = { limits: { bodyBytesMax: 61_000 } }
+      const options = (name: string) => (name === 'broken' ? { net: '' } : large)
+      const ann = await world.start({ host: 'ann', options: () => large })
       // This pub keeps no session, so the open rooms show how many may run.
-      const [ann, pub] = [await world.start('ann'), await world.start({ host: 'pub', options, limits: { sessionsMax: 32 } })]
+      const pub = await world.start({ host: 'pub', options, limits: { sessionsMax: 32 } })
       // This room always waits, so only finished sessions can bring the others back.
       await ann.add(1, 'broken')
       const [names, bytesPerMs, roomBytes] = [numbered(10), 3, 120_000]
       for (const name of names) {
-        await pub.use((store) => numbered(12).forEach((post) => store.register(post).write('x'.repeat(roomBytes / 12))), name)
+        await pub.use((store) => numbered(2).forEach((post) => store.register(post).write('x'.repeat(roomBytes / 2))), name)
         await ann.add(1, name)
       }
       const wire = world.connect(ann, pub, { bytesPerMs, windowBytes: 1 << 16 })
