@@ -5,6 +5,7 @@
  * 1. A failure that reaches none of the user's callbacks or listeners becomes a warning.
  * 2. A host warns once of each cause. Two failures have one cause if they have the same remedy.
  * 3. A connection that merely broke or fell silent is no mistake, and brings no warning.
+ *    Neither does one that the caller has aborted.
  * 4. A host that dials again automatically first retries what may pass, such as a missing server.
  *    When `quietDialsMax` dials in a row have failed, it warns whatever the reason.
  *
@@ -33,9 +34,17 @@ const heardErrors = /* @__PURE__ */ new WeakSet<object>()
 /** `host` is the object whose warnings are counted together. `hint` says how to get every failure. */
 export type Warning = { host: object; subject: string; hint: string }
 
-/** Records that an `error` listener has received this error, so that it brings no warning. */
+/** Records that an error has reached those whom it concerns, so that it brings no warning. */
 export function markHeard(error: unknown): void {
   if (error instanceof Object) heardErrors.add(error)
+}
+
+/**
+ * Whether the caller has ended a stream on purpose: `abort`, with which its source was aborted, is
+ * an error of the caller's own. A socket's error has a code, and a faulty encoder throws a TypeError.
+ */
+export function isOwnAbort(error: SessionError, abort: unknown): boolean {
+  return error === abort && (error.name === 'AbortError' || (error.name === 'Error' && error.code === undefined))
 }
 
 /** Warns of an error that ended a connection, if that is due by rules 1 to 3. */

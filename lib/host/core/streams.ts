@@ -1,7 +1,7 @@
 /**
  * Creates and tracks the open streams of a host.
  */
-import { markHeard, warnOfFailure } from '../../base/failure-warnings.js'
+import { isOwnAbort, markHeard, warnOfFailure } from '../../base/failure-warnings.js'
 import { tooManyStreams } from '../../base/failures.js'
 import { Session } from '../../protocol/sync/session.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
@@ -71,10 +71,10 @@ export class Streams {
   /** Reports that a session has ended. Its stream may still be read. */
   ended(session: Session, error: Error | null): void {
     const { core } = this
-    const { onEnd, isUnwatched } = this.open.get(session) ?? {}
+    const { onEnd, isUnwatched, stream } = this.open.get(session) ?? {}
     // The core emits `error` only for a peer that has not identified itself.
     if (session.peer === null && core.isHeard('error')) markHeard(error)
-    if (isUnwatched === true && error !== null && !core.isClosed) {
+    if (isUnwatched === true && error !== null && !core.isClosed && !isOwnAbort(error, stream?.sourceEnd)) {
       warnOfFailure(error, { host: core, subject: `a stream of "${core.host}" failed`, hint: 'pass onEnd to createStream' })
     }
     core.call(() => onEnd?.(error))

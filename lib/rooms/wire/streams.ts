@@ -2,7 +2,7 @@
  * Creates and tracks the open streams of a host's rooms, and passes the rooms' news to them.
  */
 import { isGossipError } from '../../base/errors.js'
-import { isLost, warnOfFailure } from '../../base/failure-warnings.js'
+import { isLost, isOwnAbort, warnOfFailure } from '../../base/failure-warnings.js'
 import { tooManyStreams } from '../../base/failures.js'
 import { encoder } from '../../base/json.js'
 import type { Limits } from '../../base/limits.js'
@@ -27,10 +27,6 @@ const tokenDigits = 16
 /** The rooms that own the streams. `emitError` returns whether a listener got the error. */
 type Owner = { readonly host: string; readonly isClosed: boolean; emitError(error: unknown): boolean }
 
-function ownerOf({ given, report }: RoomContext): Owner {
-  return { host: given.host, isClosed: false, emitError: (error) => (report('error', error, null), true) }
-}
-
 export class Streams {
   /** The streams whose links have not ended. */
   readonly open = new Set<RoomsStream>()
@@ -50,7 +46,7 @@ export class Streams {
     context: RoomContext,
     cache: RoomCache,
     private readonly limits: Limits,
-    private readonly rooms: Owner = ownerOf(context)
+    private readonly rooms: Owner
   ) {
     const { host, random } = context.given
     this.#context = {
@@ -186,7 +182,7 @@ export class Streams {
     if (stream.link.wanting !== null) this.#wanting.delete(stream.link.wanting)
     try {
       if (onEnd !== undefined) onEnd(error)
-      else if (error !== null) this.#reportUnwatched(error)
+      else if (error !== null && !isOwnAbort(error, stream.sourceEnd)) this.#reportUnwatched(error)
     } catch (thrown) {
       this.#context.report('error', thrown, null)
     }

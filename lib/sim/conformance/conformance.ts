@@ -7,6 +7,7 @@
  * The rules are those of pull-stream's `docs/spec.md`, and two more. A stream must tolerate a read
  * during another read. It must also tolerate a neighbour that answers twice.
  */
+import { markHeard } from '../../base/failure-warnings.js'
 import type { Duplex, Source, Through } from '../../base/pull.js'
 import { isEnd } from './source-probe.js'
 import type { SourceProbe, End } from './source-probe.js'
@@ -34,7 +35,14 @@ export type DuplexOptions = FeedOptions & {
   halfOpen?: boolean | undefined
 }
 
-const reasons: readonly (readonly [string, End])[] = [['true', true], ['an error', new Error('enough')]]
+const reasons: readonly (readonly [string, End])[] = [['true', true], ['an error', /* @__PURE__ */ testError()]]
+
+/** The error with which the tests end streams. It is no failure, so a store does not warn of it. */
+function testError(): Error {
+  const error = new Error('enough')
+  markHeard(error)
+  return error
+}
 
 /** The maximum number of `settle` calls while a sink reads all items. */
 const turnsMax = 20_000

@@ -129,7 +129,9 @@ test('does not warn when the caller gets the error or aborts, or a visitor drops
   fail(storeAt(clock, 'c').createStream(), broken(nodeError('ECONNRESET')))
   // Other packages, such as stream-to-pull-stream, pass Node's error on as it is.
   for (const code of ['ECONNRESET', 'EPIPE']) fail(storeAt(clock, 'd').createStream(), nodeError(code))
-  storeAt(clock, 'e').createStream().source(true, () => {})
+  for (const abort of [true, new Error('enough'), AbortSignal.abort().reason as Error] as const) {
+    storeAt(clock, 'e').createStream().source(abort, () => {})
+  }
   storeAt(clock, 'f').createStream().sink(pull.empty())
   new FakePeer(storeAt(clock, 'g').createStream()).hello()
   clock.run(100_000)
