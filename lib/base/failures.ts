@@ -8,8 +8,7 @@
  * Each row is an export of its own, so that a page loads only the rows that it can meet.
  */
 /* oxlint-disable max-lines -- one table is easier to search than several */
-import { GossipError, type GossipErrorCode } from './errors.js'
-import { printable } from './warn.js'
+import { GossipError, printable, type GossipErrorCode } from './errors.js'
 
 /** The names in the braces of a text. */
 type NamesIn<Text> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | NamesIn<Rest> : never
