@@ -88,12 +88,9 @@ export class Searches {
     }
   }
 
-  /** Call it when the index is complete, and so has all that the searches have found. */
+  /** Call it when the index is complete and current, and so has all that the searches have found. */
   clear(): void {
-    for (const { selection, work } of this.#all.values()) {
-      work.return()
-      selection.touchAll()
-    }
+    for (const { work } of this.#all.values()) work.return()
     this.#all.clear()
     this.#running.clear()
   }
@@ -114,6 +111,6 @@ export class Searches {
     }
     this.#running.delete(fieldKey)
     search.isWhole = true
-    search.selection.touchAll()
+    search.selection.findAll()
   }
 }

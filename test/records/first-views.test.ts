@@ -98,6 +98,32 @@ for (const first of ['a ready', 'a count', 'a whole value'] as const) {
   })
 }
 
+for (const isDeclared of [true, false]) {
+  test(`calls no subscriber of a ready view when the build goes on, ${isDeclared ? 'after' : 'without'} a search`, async (t) => {
+    const { clock, posts, answer } = start({ isDeclared })
+    const window = posts.where('parent', 'p500').newest(1)
+    await answer(window.ready())
+    const heard: string[] = []
+    window.subscribe(() => heard.push(titles(window)))
+    clock.run(100)
+    posts.insert({ title: 'new', parent: 'p500' })
+    t.deepEqual(heard, ['new'])
+  })
+}
+
+test('calls a subscriber when the oldest row leaves its view in any turn of the build', slow, async (t) => {
+  for (let turns = 0; turns < 12; turns += 1) {
+    const { clock, store, posts, answer } = start()
+    const { count } = posts.where('parent', 'p1')
+    const heard = [await answer(count.ready())]
+    count.subscribe(() => heard.push(count.value))
+    for (let turn = 0; turn < turns; turn += 1) await runTurn(clock)
+    store.register(`post/${'1'.padStart(29, '0')}1.parent`).write(['other'])
+    clock.run(100)
+    t.deepEqual(heard, [3, 2], `after ${turns} turns`)
+  }
+})
+
 test('calls a subscriber during a write when nobody has read its view', (t) => {
   const { posts } = start()
   let calls = 0
