@@ -74,6 +74,8 @@ const lines: readonly Line[] = [
   },
   ...ofRestart('a million counters', '1,000,000 counters'),
   ...ofRestart('30,000 sessions of 2 kB', '30,000 sessions of 2 kB'),
+  ...ofPeaks('a million counters', '1,000,000 counters'),
+  ...ofPeaks('100,000 values of 2 kB', '100,000 values of 2 kB'),
   {
     what: 'CPU of all processes to write a session of 2 kB to two disks',
     row: 'values',
@@ -169,6 +171,15 @@ function ofRestart(what: string, part: string): Line[] {
     { ...line(`CPU of a restart with ${what}, from [an image](restart.md)`, ''), others: { Redis: `Redis: ${part}` } },
     line('The same after a kill, with 2 % more names since the image', ', after a kill'),
     line('The same without an image, as after an upgrade', ', without an image')
+  ]
+}
+
+function ofPeaks(what: string, subject: string): Line[] {
+  const line = (title: string, part: string): Line => ({ what: title, row: 'peaks', unit: 'MB', ours: `${subject}: ${part}` })
+  return [
+    line(`Peak memory of a host with ${what}, without an image`, 'a start with image: false'),
+    line('The same while it writes an image', 'writing an image'),
+    line('The same after it has started from an image, and read every name', 'reading all after a start from an image')
   ]
 }
 
