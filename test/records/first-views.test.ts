@@ -118,7 +118,7 @@ test('calls a subscriber when the oldest row leaves its view in any turn of the 
     const heard = [await answer(count.ready())]
     count.subscribe(() => heard.push(count.value))
     for (let turn = 0; turn < turns; turn += 1) await runTurn(clock)
-    store.register(`post/${'1'.padStart(29, '0')}1.parent`).write(['other'])
+    store.register(`post/${'1'.padStart(29, '0')}1`).write({ parent: 'other' })
     clock.run(100)
     t.deepEqual(heard, [3, 2], `after ${turns} turns`)
   }
