@@ -150,6 +150,11 @@ function comparePrograms(project: Project, version: Version): void {
   })
 }
 
+/** Cuts an error's message after its code. The code is promised, and the wording is not. */
+function withoutWording(line: string): string {
+  return line.replace(/^(ERR_[A-Z]+): .*/, '$1')
+}
+
 /** Tests that the examples of a release's docs print with today's package what they say. */
 function runExamples(project: Project, version: Version): void {
   const pages = pagesOf(project.path('')).flatMap((page) => {
@@ -163,12 +168,13 @@ function runExamples(project: Project, version: Version): void {
     // Examples of different releases use this folder for different sorts of pubs.
     rmSync(join(today.folder, 'pub'), { recursive: true, force: true })
     const { printed, err } = await runGroups(today, pages.map(({ codes }) => codes), 'import')
-    t.equal(err, '')
+    // One example lets a stranger without the key connect, which now brings a warning.
+    t.equal(err.replaceAll(/^.*PullGossipWarning: .*ERR_KEY.*"stranger".*\n(\(Use .*\n)?/gm, ''), '')
     pages.forEach(({ page, codes }, i) => {
-      const promised = [...codes.join('').matchAll(/\/\/ prints: (.*)$/gm)].map(([, line = '']) => line)
+      const promised = [...codes.join('').matchAll(/\/\/ prints: (.*)$/gm)].map(([, line = '']) => withoutWording(line))
       t.deepEqual(
         // Node 26 and later show that an object is a proxy. `data` of a flood was always one.
-        printed[i]?.map((line) => line.replaceAll(/Proxy\((.*)\)/g, '$1')),
+        printed[i]?.map((line) => withoutWording(line).replaceAll(/Proxy\((.*)\)/g, '$1')),
         // One example measures an idle reconnect. Each hello has since gained the feature "d", in four bytes.
         page === 'docs/figures.md' ? promised.map((line) => line.replace(/^207\b/, '215')) : promised,
         page
