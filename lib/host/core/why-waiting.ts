@@ -1,7 +1,7 @@
 /**
  * Says which peers hold up `settled` or `ready`, and what the user can do about each.
  */
-import { shown } from '../../base/errors.js'
+import { printable, shown } from '../../base/errors.js'
 import type { Obstacle } from '../../protocol/sync/obstacle.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { doubtOf, type Coherence } from './coherence.js'
@@ -64,7 +64,7 @@ export function textOf(holdups: readonly Holdup[]): string {
   const problems = [...new Set(holdups.map(({ problem }) => problem))]
   const rest = problems.length > namedMax ? [`See peers() for ${problems.length - namedMax} more.`] : []
   const remedies = new Set(holdups.flatMap(({ remedy }) => remedy ?? []))
-  return [...problems.slice(0, namedMax), ...rest, ...remedies].join(' ')
+  return printable([...problems.slice(0, namedMax), ...rest, ...remedies].join(' '), Infinity)
 }
 
 export function slownessOf({ name }: Session): Holdup {

@@ -1,7 +1,6 @@
 /**
  * Passes a node's failed links to the rule of warnings, if the user has no listener for them.
  */
-import { withoutUserAndQuery } from '../../base/address.js'
 import { warnOfDial, warnOfFailure, type Warning } from '../../base/failure-warnings.js'
 import { ownStream, rowOf, tooManyStreams } from '../../base/failures.js'
 import type { NodeEvents } from '../events.js'
@@ -20,8 +19,7 @@ export function warnOfLinks<Event extends keyof NodeEvents>(node: Node, event: E
     // A node dials itself if a DNS name lists all hosts, which is normal.
     if (rowOf(error) === ownStream) return
     // A host that was met before may be away for long. Only an address at which none has answered is probably wrong.
-    const isAddress = whom.includes('://')
-    warnOfDial(error, isAddress ? failures : 0, warning(`has no link to ${isAddress ? withoutUserAndQuery(whom) : whom}`))
+    warnOfDial(error, whom.includes('://') ? failures : 0, warning(`has no link to ${whom}`))
   } else if (event === 'refused') {
     const [why, address, error = tooManyStreams({ limit: why })] = args as NodeEvents['refused']
     warnOfFailure(error, warning(`refused ${address ?? 'a connection'}`))

@@ -183,3 +183,17 @@ test('warns of a missing server only after some dials, and not at all when a nod
   await until('it has dialled often', () => dials > 12)
   t.deepEqual(warnings.map((text) => /^lost .*lost:\/\/nobody.*ECONNREFUSED.*backoff/.test(text)), [true])
 })
+
+test('keeps the password and the query of an address out of warnings, errors and timeouts', async (t) => {
+  const [warnings, inner] = [warningsOf(t), memory()]
+  const hub = nodeOf(t, 'hub', { transports: { memory: inner }, listen: 'memory://hub', authorize: () => false })
+  await listening(hub.on('refused', () => {}))
+  const own = { ...inner, connect: (_: string, signal: AbortSignal) => inner.connect('memory://hub', signal) }
+  const addresses = ['own://ann:SECRET@hub/gossip?invitation=SECRET&b=SECRET', `own://ann:${'SECRET'.repeat(20)}@hub/gossip`]
+  for (const [i, connect] of addresses.entries()) {
+    const node = nodeOf(t, 'guest', { transports: { own }, connect, key })
+    await until('it warns', () => warnings.length > i)
+    const timeout = await node.ready({ timeoutMs: 1 }).then(String, String)
+    for (const text of [warnings[i] ?? '', timeout]) t.match(text, /^(?!.*SECRET).*own:\/\/hub\/gossip: ERR_/)
+  }
+})
