@@ -7,7 +7,12 @@ import { didYouMean } from './typos.js'
 
 /** Refuses unknown option names. A misspelt option would otherwise be ignored silently. */
 export function checkKeys(given: unknown, known: readonly string[], callee: string): void {
-  if (!isObject(given)) throw misuse(`${callee} takes an object of options, not ${shown(given)}`)
+  if (!isObject(given)) {
+    const advice = typeof given === 'function'
+      ? 'it takes no callback, so use or await what it returns'
+      : `write { ${known.includes('host') ? 'host' : known[0]}: … }, with any of the options ${known.join(', ')}`
+    throw misuse(`${callee} takes an object of options, not ${shown(given)}: ${advice}`)
+  }
   for (const key of Object.keys(given)) {
     if (!known.includes(key))
       throw misuse(`${callee} has no option ${shown(key)}${didYouMean(key, known)}; it has ${known.join(', ')}`)

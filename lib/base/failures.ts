@@ -114,7 +114,7 @@ export const reusedStream = /* @__PURE__ */ failure(
 export const failedStage = /* @__PURE__ */ failure(
   'ERR_RESET',
   'the connection, or a stage that is piped to it, failed: {why}.',
-  'If this repeats, check that both ends use the same codec, with the encoder before the socket and the decoder after it.'
+  'If this repeats, use the same codec at both ends. TCP joins and splits messages, so the codec must mark where each ends, as doubleline does.'
 )
 export const noHello = /* @__PURE__ */ failure('ERR_HELLO', 'no hello arrived from {peer} within {ms} ms (helloMs).', pipeBoth)
 export const notHelloFirst = /* @__PURE__ */ failure(
@@ -186,7 +186,7 @@ export const ownStream = /* @__PURE__ */ failure(
 export const otherHost = /* @__PURE__ */ failure(
   'ERR_HELLO',
   'expected the host "{expected}" at the other end, but "{host}" answered.',
-  'Correct the address, or the option host of the stream.'
+  'Correct the address, or the option host of createStream, which names the other end.'
 )
 export const otherNet = /* @__PURE__ */ failure('ERR_NET', '{peer} has {theirs}, but this host has {ours}.', sameNet)
 export const oneSigns = /* @__PURE__ */ failure('ERR_NET', 'only one of {peer} and this host has the option signed.', sameNet)

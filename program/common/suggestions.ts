@@ -37,6 +37,7 @@ const otherWords: ReadonlyMap<string, readonly string[]> = new Map([
 /** Returns an error of `command`, with a suggestion if there is a better one than Commander's. */
 export function withSuggestion(text: string, command: Command): string {
   const [error, word] = /^error: unknown command '(.*)'/.exec(text) ?? []
+  if (text.startsWith("error: too many arguments for 'host'")) return `${text}(To name the host, write --host NAME.)\n`
   if (word === undefined) return withFlagHint(text, command)
   const meant = commandsByMeaning(word, command)
   if (meant.length > 0) return `${error}\n(Did you mean ${meant.length > 1 ? 'one of ' : ''}${meant.join(', ')}?)\n`

@@ -2,6 +2,7 @@
  * Tests that a misspelt option, limit or event gets a suggestion.
  */
 import { once } from 'node:events'
+import { PassThrough } from 'node:stream'
 import test, { type Test } from 'tape'
 import { createBus, createFlood, createStore } from '../../index.js'
 import { EventNames } from '../../lib/base/event-names.js'
@@ -115,4 +116,17 @@ test('warns of ten names at most, and lists no internal event', (t) => {
   for (const event of ['open', 'secret', 'constructor', ...Array.from({ length: 10 }, (_, i) => i)]) names.check(event)
   t.deepEqual(warnings().map((text) => [text.includes('open'), text.includes('secret')]), Array(10).fill([true, false]))
   t.end()
+})
+
+test('says how to call it when a call gets a connection, a callback or a bare value for its options', async (t) => {
+  const store = createStore({ host: 'alpha', expect: ['127.0.0.1:4000'] })
+  const { createStream } = store as { createStream: (given: unknown) => unknown }
+  const said = (call: () => unknown): Promise<string> => Promise.resolve().then(call).then(String, String)
+  t.match(await said(() => createStream(() => {})), /ERR_OPTION.*store\.createStream\(\)/, 'pull calls it without this')
+  t.match(await said(() => store.createStream(new PassThrough() as never)), /ERR_OPTION.*store\.createStream\(\)/)
+  t.match(await said(() => store.ready(5_000 as never)), /ERR_OPTION.*\{ timeoutMs:/)
+  t.match(await said(() => store.settled((() => {}) as never)), /ERR_OPTION.*await/)
+  t.match(await said(() => createStore('alpha' as never)), /ERR_OPTION.*\{ host:/)
+  t.match(await said(() => store.ready({ timeoutMs: 1 })), /ERR_TIMEOUT.*`expect`.*`host`/)
+  await store.close()
 })

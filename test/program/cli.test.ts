@@ -96,6 +96,7 @@ test('suggests the nearest word and exits with 2 when input is misspelt', async 
     [['host', '--lisen', 'x'], {}, /Did you mean --listen\?/],
     [['counter', 'get'], {}, /missing required argument 'name'\n\(pull-gossip counter get --help says what it takes\)/],
     [['counter', 'increment', 'calls'], {}, /unknown command 'increment'\n\(Did you mean incr\?\)\n\(pull-gossip counter --help/],
+    [['host', 'alpha'], {}, /too many arguments.*\n.*--host NAME/],
     [['counter', 'decrement', 'calls'], {}, /Did you mean decr\?/],
     [['register', 'write', 'a', '1'], {}, /Did you mean set\?/],
     [['set', 'remove', 'a', 'b'], {}, /Did you mean one of rm, clear\?/],

@@ -37,7 +37,8 @@ export class Readiness {
   async wait(timeoutMs: number | undefined, checkOpen: () => void): Promise<void> {
     const { core } = this
     const streams = new AwaitedStreams(core, this.#ends)
-    const why = (): string => textOf([...streams.holdups(), ...doubtsOf(core)]) || 'No peer is connected.'
+    const why = (): string =>
+      textOf([...streams.holdups(), ...doubtsOf(core)]) || 'No peer is connected. Create a stream, and pipe it, before you wait.'
     const onTimeout = (): never => {
       const cause = this.#lastFailure
       const failure = cause === undefined ? '' : ` A stream has failed with ${cause.message}`

@@ -28,6 +28,12 @@ const obstacleTexts: Readonly<Record<Obstacle, string>> = {
 export function absenceOf(host: string, coherence: Coherence): Holdup {
   if (coherence.joining.has(host)) return { problem: `Peer ${shown(host)} is still connecting.` }
   const problem = `Peer ${shown(host)} is not connected.`
+  if (coherence.named.has(host) && /:\d+$/.test(host)) {
+    return {
+      problem,
+      remedy: 'The option `expect` takes no address, but the name that the other store has in its option `host`.'
+    }
+  }
   if (!coherence.isExpectedByLabel(host)) return { problem }
   const remedy = 'A peer stays expected after it has left if its stream had an `id` or a `host`. ' +
     'Pass `expected: false` to createStream for peers that come and go, or call `forget` with the name of the peer.'
