@@ -89,11 +89,14 @@ function innerOf(error: SessionError): SessionError {
 }
 
 /** Gives the error of another package a remedy. Such a stream may end with any value. */
-function explained(error: SessionError): GossipError {
+export function explained(error: SessionError): GossipError {
   const inner = innerOf(error)
   if (isGossipError(inner)) return inner
   const why = [error.message, error.code, error].find((one) => typeof one === 'string' && one !== '') as string | undefined
-  return (isServerMissing(error) ? noConnection : failedStage)({ why: why?.replace(/\.$/, '') ?? 'it gave no reason' })
+  return (isServerMissing(error) ? noConnection : failedStage)({
+    why: why?.replace(/\.$/, '') ?? 'it gave no reason',
+    cause: error
+  })
 }
 
 function warnOnce(error: GossipError, { host, subject, hint }: Warning): void {

@@ -119,7 +119,7 @@ test('warns of ten names at most, and lists no internal event', (t) => {
 })
 
 test('says how to call it when a call gets a connection, a callback or a bare value for its options', async (t) => {
-  const store = createStore({ host: 'alpha', expect: ['127.0.0.1:4000'] })
+  const store = createStore({ host: 'alpha' })
   const { createStream } = store as { createStream: (given: unknown) => unknown }
   const said = (call: () => unknown): Promise<string> => Promise.resolve().then(call).then(String, String)
   t.match(await said(() => createStream(() => {})), /ERR_OPTION.*store\.createStream\(\)/, 'pull calls it without this')
@@ -127,6 +127,5 @@ test('says how to call it when a call gets a connection, a callback or a bare va
   t.match(await said(() => store.ready(5_000 as never)), /ERR_OPTION.*\{ timeoutMs:/)
   t.match(await said(() => store.settled((() => {}) as never)), /ERR_OPTION.*await/)
   t.match(await said(() => createStore('alpha' as never)), /ERR_OPTION.*\{ host:/)
-  t.match(await said(() => store.ready({ timeoutMs: 1 })), /ERR_TIMEOUT.*`expect`.*`host`/)
   await store.close()
 })

@@ -9,6 +9,7 @@
  * 3. At least one peer has been in sync, because the user's stream may not exist yet, or any more.
  */
 import { GossipError, shown } from '../../base/errors.js'
+import { explained } from '../../base/failure-warnings.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { doubtOf } from './coherence.js'
 import type { Core } from './core.js'
@@ -67,8 +68,9 @@ export class Readiness {
     if (this.#waits.waiters.size === 0) return
     this.#lastFailure = error ?? this.#lastFailure
     this.core.time.soon(() => {
-      const problem = `The connection ended before ${shown(this.core.host)} had caught up. Connect again with a new stream.`
-      this.#ends.set(session, error ?? new GossipError('ERR_RESET', problem))
+      const problem = `The connection ended before ${shown(this.core.host)} had caught up. Connect again with a new stream. ` +
+        'If this repeats, see the log of the other end, which may be closed or have too many peers.'
+      this.#ends.set(session, error === null ? new GossipError('ERR_RESET', problem) : explained(error))
       this.review()
     })
   }
@@ -128,7 +130,7 @@ export function doubtsOf(core: Core): Holdup[] {
     const session = sessions.get(host)
     if (why === 'missing' || why === 'unlisted') return []
     if (why === 'silent') return silenceOf(host)
-    return session === undefined ? absenceOf(host, core.coherence) : lagOf(session)
+    return session === undefined ? absenceOf(host, core.coherence, core.replica.sessions) : lagOf(session)
   })
   return holdups.length > 0 || core.isInSync ? holdups : [{ problem: "A peer's member list has not arrived." }]
 }

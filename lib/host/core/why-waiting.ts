@@ -4,6 +4,7 @@
 import { printable, shown } from '../../base/errors.js'
 import type { Obstacle } from '../../protocol/sync/obstacle.js'
 import type { Session } from '../../protocol/sync/session.js'
+import type { Sessions } from '../../protocol/sync/sessions.js'
 import { doubtOf, type Coherence } from './coherence.js'
 
 /** One sentence about a peer, and a remedy that may serve several peers. */
@@ -25,19 +26,20 @@ const obstacleTexts: Readonly<Record<Obstacle, string>> = {
 }
 
 /** Explains an expected host that has no session. */
-export function absenceOf(host: string, coherence: Coherence): Holdup {
+export function absenceOf(host: string, coherence: Coherence, sessions: Sessions): Holdup {
   if (coherence.joining.has(host)) return { problem: `Peer ${shown(host)} is still connecting.` }
   const problem = `Peer ${shown(host)} is not connected.`
-  if (coherence.named.has(host) && /:\d+$/.test(host)) {
-    return {
-      problem,
-      remedy: 'The option `expect` takes no address, but the name that the other store has in its option `host`.'
-    }
-  }
+  if (coherence.named.has(host) && !sessions.absent.get(host)) return { problem, remedy: otherNameIn(sessions, coherence) }
   if (!coherence.isExpectedByLabel(host)) return { problem }
   const remedy = 'A peer stays expected after it has left if its stream had an `id` or a `host`. ' +
     'Pass `expected: false` to createStream for peers that come and go, or call `forget` with the name of the peer.'
   return { problem, remedy }
+}
+
+/** A host that was named in `expect`, and has never come, may be connected under another name. */
+function otherNameIn(sessions: Sessions, { named }: Coherence): string | undefined {
+  const other = [...sessions].find(({ peer, options }) => peer !== null && options.isLocal !== true && !named.has(peer.host))
+  return other && `Peer ${shown(other.name)} is connected: \`expect\` takes the name that a store has in its option \`host\`.`
 }
 
 /** Explains a connected peer that is silent or has an obstacle; null if it may only be slow. */
@@ -84,5 +86,6 @@ export function silenceOf(host: string): Holdup {
 function refusalOf(what: string, counts: ReadonlyMap<string, number>): Holdup {
   // The code `room` means space, which a user of rooms would misread.
   const reasons = [...counts.keys()].map((code) => (code === 'room' ? 'for lack of space' : `with the code ${shown(code)}`))
-  return { problem: `${what} ${reasons.join(' and ')}.`, remedy: 'See "Refusals" in docs/reference/errors.md.' }
+  const remedy = counts.has('skew') ? 'Check the clocks at both ends.' : 'See "Refusals" in docs/reference/errors.md.'
+  return { problem: `${what} ${reasons.join(' and ')}.`, remedy }
 }

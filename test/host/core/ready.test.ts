@@ -289,6 +289,36 @@ test('does not warn of settled when the peer is named in expect, returns in time
   t.deepEqual(warnings, [])
 })
 
+test('warns once when settled has no peer to wait for, or its peer is full', async (t) => {
+  const warnings = warningsOf(t)
+  const clock = new Clock()
+  const [alone, writer] = storesAt(clock, 'alone', 'writer')
+  link(writer, storeAt(clock, 'full', { limits: { cellsMax: 1 } }))
+  for (const [store, why] of [[alone, /No peer is connected.*'connected'/], [writer, /"full" refuses .* space/]] as const) {
+    for (const name of 'abc') store.counter(name).increment()
+    for (let count = 0; count < 2; count += 1) void store.settled()
+    clock.run(60_000)
+    t.deepEqual(warnings.splice(0).filter((text) => text.startsWith('settled')).map((text) => why.test(text)), [true])
+  }
+})
+
+test('names the connected peer when expect has an address or another name', async (t) => {
+  const { clock, client, server } = pair(0, { expect: ['127.0.0.1:4000'] })
+  dial(clock, client, server)
+  t.match(String(await watch(clock, client, 500)(500)), /^ERR_TIMEOUT.*"server" is connected.*`expect`/)
+})
+
+test("gives the error of another package's stage a remedy when it rejects", async (t) => {
+  const { clock, client } = pair()
+  const failure = new Error('Unexpected end of CBOR data')
+  const peer = new FakePeer(client.createStream({ onEnd() {} }))
+  const outcome = client.ready().catch((error: Error) => error)
+  peer.stop(failure)
+  clock.run(10)
+  const error = await outcome
+  t.deepEqual([/CBOR.*same codec/.test(String(error)), error?.cause], [true, failure])
+})
+
 test('names five of many peers that have left, and gives the remedy once', async (t) => {
   const clock = new Clock()
   const server = storeAt(clock, 'server')
