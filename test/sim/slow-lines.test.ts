@@ -78,6 +78,16 @@ test('finds the planted bug: slow lines are helped by more patience', slow, asyn
   t.ok(await longestRedialMs(node) > 11.5 * second + slackMs)
 })
 
+test("gets a client's list at the second attempt when the line often pauses for 20 s", (t) =>
+  play(client, { kbit: 32 }, async (played) => {
+    const { time, line } = played
+    while (!await played.until(() => played.isDone, 10 * second) && played.elapsedMs < 5 * minute) {
+      line.heldUntil = time.clock.now() + 20 * second
+      await time.run(20 * second)
+    }
+    t.deepEqual([played.isDone, line.sockets.length], [true, 2])
+  }))
+
 function showsStall({ errors }: Play): boolean {
   return errors.some(({ message }) => message.includes('makes no progress'))
 }

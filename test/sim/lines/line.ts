@@ -34,7 +34,8 @@ class Direction {
   }
 
   #sendNext(): void {
-    const { time, kbit } = this.line
+    const { time, kbit, heldUntil } = this.line
+    if (time.now() < heldUntil) return void time.after(heldUntil - time.now(), () => this.#sendNext())
     const [socket] = this.#waiting
     this.#isBusy = socket !== undefined
     if (socket === undefined) return
@@ -118,6 +119,8 @@ export class Line {
   readonly up: Direction = new Direction(this)
   /** The devices' ends of all connections so far. */
   readonly sockets: Socket[] = []
+  /** Until then the line carries nothing, as while TCP waits to repeat a lost packet. */
+  heldUntil = 0
 
   /** @param kbit the rate of each direction, in kbit/s. It may be changed at any time. */
   constructor(readonly time: Time, public kbit: number) {}
