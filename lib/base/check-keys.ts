@@ -10,7 +10,7 @@ export function checkKeys(given: unknown, known: readonly string[], callee: stri
   if (!isObject(given)) {
     const advice = typeof given === 'function'
       ? 'it takes no callback, so use or await what it returns'
-      : `write { ${known.includes('host') ? 'host' : known[0]}: … }, with any of the options ${known.join(', ')}`
+      : `write { ${known.includes('host') ? 'host' : known[0]}: … }; it has ${known.join(', ')}`
     throw misuse(`${callee} takes an object of options, not ${shown(given)}: ${advice}`)
   }
   for (const key of Object.keys(given)) {
