@@ -78,14 +78,14 @@ test('finds the planted bug: slow lines are helped by more patience', slow, asyn
   t.ok(await longestRedialMs(node) > 11.5 * second + slackMs)
 })
 
-test("gets a client's list at the second attempt when the line often pauses for 20 s", (t) =>
-  play(client, { kbit: 32 }, async (played) => {
+test("gets a client's list at the first attempt when a thin line often pauses for 20 s", (t) =>
+  play(client, { kbit: 12, notes: 200 }, async (played) => {
     const { time, line } = played
     while (!await played.until(() => played.isDone, 10 * second) && played.elapsedMs < 5 * minute) {
       line.heldUntil = time.clock.now() + 20 * second
       await time.run(20 * second)
     }
-    t.deepEqual([played.isDone, line.sockets.length], [true, 2])
+    t.deepEqual([played.isDone, line.sockets.length], [true, 1])
   }))
 
 function showsStall({ errors }: Play): boolean {
