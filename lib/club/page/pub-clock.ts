@@ -1,0 +1,47 @@
+/**
+ * Tells the time by the pub's clock, because a device's clock is often wrong.
+ *
+ * The pub refuses a write that is dated over a minute ahead. So with its own clock, a fast device
+ * could not post, and a slow one would date its posts in the past.
+ */
+import { browser } from './browser.js'
+
+const answerMsMax = 3000
+
+/** Smaller differences do no harm, and may only be the delay of the network. */
+const differenceMsMin = 10_000
+
+const storageKey = 'clock ahead'
+
+export class PubClock {
+  /** How far this device's clock is ahead. It is stored, so that it also applies to a page that loads offline. */
+  #aheadMs = Number(browser.localStorage.getItem(storageKey)) || 0
+
+  /** Like `Date.now`. */
+  readonly now = (): number => Date.now() - this.#aheadMs
+
+  /**
+   * Compares now, and again every minute, because the user may set the clock. Only a browser's first
+   * visit waits for the answer. A stored page must open immediately, also on a network that passes nothing.
+   */
+  async start(): Promise<void> {
+    const { localStorage } = browser
+    // Version 0.9.0 stored no difference for a clock that was right.
+    const isFirstVisit = !Object.keys(localStorage).some((key) => key === storageKey || key.startsWith('pass '))
+    setInterval(() => void this.compare(), 60_000)
+    const compared = this.compare()
+    if (!isFirstVisit) return
+    await compared
+    localStorage.setItem(storageKey, String(this.#aheadMs))
+  }
+
+  async compare(): Promise<void> {
+    const askedAt = Date.now()
+    const answer = fetch(`${browser.location.origin}/club/time`, { signal: AbortSignal.timeout(answerMsMax) })
+    const pubAt = await answer.then((response): Promise<unknown> => response.json()).catch(() => null)
+    const isFresh = Math.abs(Date.now() - askedAt) <= answerMsMax // The device may have slept.
+    if (typeof pubAt !== 'number' || !isFresh || Math.abs(this.now() - pubAt) < differenceMsMin) return
+    this.#aheadMs = Date.now() - pubAt
+    browser.localStorage.setItem(storageKey, String(this.#aheadMs))
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * Holds an encrypted account until its owner's second device fetches it (page/device-link.ts).
+ * The pub never sees the key. Each member has at most one, which can be fetched once.
+ */
+import { Refusal } from '../shared/refusal.js'
+import { readJson, type MemberRoutes, type PublicRoutes } from './http.js'
+
+const lifetimeMs = 600_000
+
+export class Handovers {
+  readonly #byMember = new Map<string, { id: string; box: unknown; expiresAt: number }>()
+
+  readonly routes: MemberRoutes = {
+    'POST /club/handover': async ({ member, request }) => {
+      const { id, box } = await readJson(request)
+      this.#byMember.set(member, { id: String(id), box, expiresAt: Date.now() + lifetimeMs })
+    }
+  }
+
+  readonly publicRoutes: PublicRoutes = {
+    'POST /club/handover/take': async ({ request }) => this.#take((await readJson(request))['id'])
+  }
+
+  #take(id: unknown): unknown {
+    const [member = '', handover] = [...this.#byMember].find(([, one]) => one.id === id) ?? []
+    this.#byMember.delete(member)
+    if (handover !== undefined && handover.expiresAt > Date.now()) return handover.box
+    const message = 'This link was already used, or is over ten minutes old. Make a new one on your other device.'
+    throw new Refusal(404, message, 'link-used')
+  }
+}

@@ -1,0 +1,103 @@
+/**
+ * Answers HTTP requests from a table of routes, such as `{ 'GET /time': () => Date.now() }`.
+ */
+import { once } from 'node:events'
+import { createServer, type IncomingMessage, type Server } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { warn } from '../../base/warn.js'
+import type { Identity } from '../../signed/index.js'
+import { isCode, Refusal } from '../shared/refusal.js'
+
+/** Routes for everybody, by method and path. Each returns a `Response` or a value for JSON, or throws a `Refusal`. */
+export type PublicRoutes = Record<string, (call: { request: IncomingMessage; query: URLSearchParams }) => unknown>
+
+/** Like `PublicRoutes`, but only for members. `member` is the caller's proven identity. */
+export type MemberRoutes = Record<
+  string,
+  (call: { request: IncomingMessage; query: URLSearchParams; member: Identity }) => unknown
+>
+
+export type Listening = { server: Server; url: string; serve: (routes: PublicRoutes) => void; stop: () => void }
+
+type Answer = { status: number; headers: Record<string, string>; body: Buffer | string }
+
+const safeHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff', 'referrer-policy': 'same-origin' }
+
+/** Starts a server. Its requests wait until `serve(routes)` is called. */
+export async function listen(port: number | string, address: string): Promise<Listening> {
+  let serve: Listening['serve'] = () => {}
+  const served = new Promise<PublicRoutes>((resolve) => serve = resolve)
+  const server = createServer((request, response) => {
+    served.then((routes) => answer(routes, request)).catch(refusalOf)
+      .then(({ status, headers, body }) => response.writeHead(status, { ...safeHeaders, ...headers }).end(body))
+      .catch((error: unknown) => {
+        log(error) // A route has thrown a `Refusal` with a status that HTTP does not have.
+        response.destroy()
+      })
+  })
+  await once(server.listen({ port, host: address }), 'listening')
+  const host = { '0.0.0.0': '127.0.0.1', '::': '[::1]' }[address] ?? (address.includes(':') ? `[${address}]` : address)
+
+  function stop(): void {
+    server.close()
+    server.closeAllConnections()
+  }
+  return { server, url: new URL(`http://${host}:${(server.address() as AddressInfo).port}`).origin, serve, stop }
+}
+
+export function addressOf({ url = '' }: IncomingMessage): { path: string; query: URLSearchParams } {
+  const [path = ''] = url.split('?')
+  return { path, query: new URLSearchParams(url.slice(path.length)) }
+}
+
+async function answer(routes: PublicRoutes, request: IncomingMessage): Promise<Answer> {
+  const { path, query } = addressOf(request)
+  const route = routes[`${request.method === 'HEAD' ? 'GET' : request.method} ${path}`]
+  if (route === undefined) throw new Refusal(404, 'There is nothing at this address.', 'not-found')
+  const result = await route({ request, query })
+  const response = result instanceof Response ? result : Response.json(result ?? null)
+  const headers: Answer['headers'] = {}
+  response.headers.forEach((value, name) => headers[name] = value)
+  return { status: response.status, headers, body: Buffer.from(await response.arrayBuffer()) }
+}
+
+function refusalOf(error: unknown): Answer {
+  if (!(error instanceof Refusal)) {
+    log(error)
+    return refusalOf(new Refusal(500, 'The pub has a problem. Its log says more.', 'pub-failed'))
+  }
+  const headers = { 'content-type': 'text/plain; charset=utf-8', 'club-refusal': isCode(error.code) ? error.code : 'other' }
+  return { status: error.status, headers, body: error.message }
+}
+
+function log(error: unknown): void {
+  warn(`A request to the club's pub has failed: ${error instanceof Error ? error.stack : String(error)}`)
+}
+
+/** Resolves with a request's body. Refuses it as soon as it has more than `bytesMax`. */
+export function readBody(request: IncomingMessage, bytesMax: number): Promise<Buffer<ArrayBuffer>> {
+  return new Promise((resolve, reject) => {
+    const chunks: Buffer[] = []
+    let size = 0
+    const onCut = (): void => reject(new Refusal(400, 'The request was cut short.'))
+    // The rest of a large body is read and dropped. Otherwise a browser would not show the answer.
+    request.on('data', (chunk: Buffer) => {
+      size += chunk.length
+      if (size <= bytesMax) chunks.push(chunk)
+      else reject(new Refusal(413, `This is too large. The pub takes up to ${bytesMax / 1000} kB.`, 'too-large'))
+    })
+    request.on('end', () => resolve(Buffer.concat(chunks)))
+    request.on('close', onCut)
+    if (request.destroyed) onCut()
+  })
+}
+
+/** Resolves with the JSON object in a request's body. Rejects with a `Refusal` if it is no JSON, or has over `bytesMax`. */
+export async function readJson(request: IncomingMessage, bytesMax = 4000): Promise<Record<string, unknown>> {
+  const body = await readBody(request, bytesMax)
+  try {
+    return { ...JSON.parse(body.toString()) as object }
+  } catch {
+    throw new Refusal(400, 'The body of this request must be JSON.')
+  }
+}

@@ -1,0 +1,112 @@
+/**
+ * Takes, serves and deletes photos at the pub.
+ *
+ * 1. A photo is stored under the member who uploads it. Its file is replaced only by the bytes that
+ *    its owner's signed row names, which heals a damaged file.
+ * 2. It is deleted only for its owner's tombstone (shared/photo-rows.ts), or when its owner is removed.
+ * 3. A deleted photo cannot be uploaded again, for example by a device that was offline.
+ */
+import type { IncomingMessage } from 'node:http'
+import { isIdentity, type Identity } from '../../signed/index.js'
+import { hashOf, isPhotoId, photoBytesMax, type PhotoRows } from '../shared/photo-rows.js'
+import { Refusal, statuses } from '../shared/refusal.js'
+import { readBody, type MemberRoutes } from './http.js'
+import type { Members } from './members.js'
+import type { PhotoFiles } from './photo-files.js'
+
+/** A member's uploads at one time. Each is held in memory. */
+const uploadsMax = 8
+
+/** Each file counts as this large at least, so that a quota also bounds the number of files. */
+const fileBytesMin = 20_000
+
+export class Photos {
+  /** The number of running uploads of each member. */
+  readonly #uploads = new Map<Identity, number>()
+
+  readonly routes: MemberRoutes = {
+    'GET /club/photos': ({ member }) => this.#wholeIdsOf(member),
+    'GET /club/photo': ({ query }) => this.#download(query.get('by'), query.get('id')),
+    'PUT /club/photo': ({ member, query, request }) => this.#upload(member, query.get('id'), query.get('hash'), request)
+  }
+
+  constructor(
+    private readonly files: PhotoFiles,
+    private readonly rows: PhotoRows,
+    private readonly members: Members,
+    private readonly quotaBytes: number
+  ) {
+    rows.watch((owner, id) => {
+      if (owner === undefined || id === undefined) this.#deleteFormerMembers()
+      else this.#obeyTombstone(owner, id)
+    })
+    members.watch(() => this.#deleteFormerMembers())
+    // The pub may have crashed between storing a tombstone and deleting the file.
+    this.#deleteFormerMembers()
+    for (const owner of files.owners()) {
+      for (const id of files.idsOf(owner)) this.#obeyTombstone(owner, id)
+    }
+  }
+
+  /** Deletes the photos of those who were removed, or have deleted their account. */
+  #deleteFormerMembers(): void {
+    for (const owner of this.files.owners()) {
+      if (this.members.isRemoved(owner) || this.rows.isAccountDeleted(owner)) this.files.deleteAllOf(owner)
+    }
+  }
+
+  #obeyTombstone(owner: string, id: string): void {
+    if (this.rows.isDeleted(owner, id)) this.files.delete(owner, id)
+  }
+
+  /** Leaves out a file that has another size than its row, as after an interrupted copy. Its owner then sends it again. */
+  #wholeIdsOf(owner: Identity): string[] {
+    return this.files.idsOf(owner).filter((id) => {
+      const row = this.rows.get(owner, id)
+      return row === null || row.size === this.files.sizeOf(owner, id)
+    })
+  }
+
+  async #download(owner: unknown, id: unknown): Promise<Response> {
+    if (!isIdentity(owner) || !isPhotoId(id)) throw new Refusal(400, 'This is not the address of a photo.')
+    const bytes = this.members.has(owner) ? await this.files.read(owner, id) : null
+    if (bytes === null) throw new Refusal(404, 'The pub does not have this photo.', 'not-found')
+    return new Response(bytes, { headers: { 'content-type': 'image/jpeg' } })
+  }
+
+  async #upload(owner: Identity, id: unknown, hash: unknown, request: IncomingMessage): Promise<void> {
+    if (!isPhotoId(id)) throw new Refusal(400, 'The ID of a photo must have 32 hexadecimal digits.')
+    const running = this.#uploads.get(owner) ?? 0
+    if (running >= uploadsMax) throw new Refusal(429, 'You are sending too many photos at once. The others wait.', 'too-many')
+    this.#uploads.set(owner, running + 1)
+    try {
+      await this.#store(owner, id, hash, await readBody(request, photoBytesMax))
+    } catch (error) {
+      const isFull = (error as NodeJS.ErrnoException).code === 'ENOSPC'
+      throw isFull ? new Refusal(507, "The pub's disk is full. Tell the operator.", 'pub-full') : error
+    } finally {
+      this.#uploads.set(owner, (this.#uploads.get(owner) ?? 1) - 1)
+    }
+  }
+
+  async #store(owner: Identity, id: string, hash: unknown, bytes: Buffer<ArrayBuffer>): Promise<void> {
+    if (await hashOf(bytes) !== hash) throw new Refusal(400, 'The photo does not match its hash, so it was not stored.')
+    if (bytes.toString('hex', 0, 3) !== 'ffd8ff') throw new Refusal(415, 'The pub takes only JPEG photos.')
+    const isStored = await this.files.put(owner, id, bytes, () => {
+      if (this.files.sizeOf(owner, id) !== null && this.rows.get(owner, id)?.hash !== hash) return false
+      this.#checkWanted(owner, id, bytes.length)
+      return true
+    })
+    if (isStored || (await this.files.read(owner, id))?.equals(bytes) === true) return
+    throw new Refusal(409, 'Another photo has this ID, and was not replaced.')
+  }
+
+  #checkWanted(owner: Identity, id: string, size: number): void {
+    this.members.check(owner)
+    if (this.rows.isDeleted(owner, id)) throw new Refusal(statuses.gone, 'This photo was deleted.')
+    if (this.files.sizeOf(owner, id) === size) return // A repeated upload takes no space, even if the quota was lowered.
+    const others = this.files.idsOf(owner).filter((other) => other !== id).map((other) => this.files.sizeOf(owner, other) ?? 0)
+    if ([size, ...others].reduce((sum, one) => sum + Math.max(one, fileBytesMin), 0) <= this.quotaBytes) return
+    throw new Refusal(507, `Your ${this.quotaBytes / 1e6} MB for photos are used up. Delete some older photos.`, 'quota')
+  }
+}

@@ -1,0 +1,240 @@
+/**
+ * Tests who gets into a club's pub: after an upgrade, after a restore, and as a program. Also heals a photo.
+ */
+import { createHash, randomBytes } from 'node:crypto'
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import test, { type Test } from 'tape'
+import { WebSocket } from 'ws'
+import { createStore, link } from '../../index.js'
+import { Login, operate, Refusal, startPub, type ClubPub, type ClubPubOptions } from '../../lib/club/server/index.js'
+import { openJournal } from '../../lib/journal/index.js'
+import { createNode, type GossipNode } from '../../lib/node/index.js'
+import { createKeys, signed, type SsbKeys } from '../../lib/signed/index.js'
+import { eventually } from '../support/deadline.js'
+import { scratchFolder } from '../support/scratch.js'
+import { slow } from '../support/slow.js'
+
+type Pub = ClubPub & { folder: string; origin: string; invitation: string; run(...words: string[]): Promise<string> }
+
+const net = 'club'
+const scratch = scratchFolder()
+const freshFolder = (): string => join(scratch, randomBytes(4).toString('hex'))
+
+async function start(t: Test, folder = freshFolder(), options: Partial<ClubPubOptions> = {}): Promise<Pub> {
+  const pub = await startPub({ net, port: 0, folder, ...options })
+  t.teardown(() => pub.close())
+  const [origin = '', invitation = ''] = pub.invitationLink().split('/#invitation=')
+  return { ...pub, folder, origin, invitation, run: async (...words) => (await operate([...words, '--data', folder])).join('\n') }
+}
+
+const loginOf = ({ origin }: Pub, keys: SsbKeys, proofs = {}): Login =>
+  new Login({ keys, identity: keys.id, net, origin, proofs: () => proofs })
+
+/** Resolves with `in`, or with the code of the refusal. */
+const tryLogin = (pub: Pub, keys: SsbKeys, proofs = {}): Promise<string> =>
+  loginOf(pub, keys, proofs).json('/club/me').then(() => 'in', (error: Refusal) => error.code)
+
+function dial(node: GossipNode, { origin }: Pub, invitation?: string): void {
+  node.connect(`${origin.replace('http', 'ws')}/gossip${invitation === undefined ? '' : `?invitation=${invitation}`}`)
+}
+
+/** Starts a node that takes all that the pub sends. */
+async function program(t: Test, pub: Pub, keys: SsbKeys, invitation?: string): Promise<GossipNode> {
+  const node = createNode({ signed: await signed({ keys, follow: 'all' }), net })
+  node.store.on('error', () => {})
+  t.teardown(() => node.close())
+  dial(node, pub, invitation)
+  return node
+}
+
+const ended = (node: GossipNode): Promise<unknown> => new Promise((done) => node.once('backoff', done))
+
+async function member(t: Test, pub: Pub, name: string): Promise<{ keys: SsbKeys; node: GossipNode }> {
+  const keys = await createKeys()
+  const node = await program(t, pub, keys, pub.invitation)
+  node.store.register(`${keys.id}/name`).write(name)
+  await eventually(() => pub.store.register(`${keys.id}/name`).value === name)
+  return { keys, node }
+}
+
+/** Writes a data folder as the pub of 0.8.0 did: it followed all, and kept no list. */
+async function formerFolder(invitation: string, authors: Record<string, SsbKeys>): Promise<string> {
+  const [folder, keys] = [freshFolder(), await createKeys()]
+  mkdirSync(folder)
+  for (const [name, value] of Object.entries({ keys, invitation }))
+    writeFileSync(join(folder, `${name}.json`), JSON.stringify(value))
+  const pub = createStore({
+    net,
+    signed: await signed({ keys, follow: 'all' }),
+    journal: await openJournal(join(folder, 'journal'))
+  })
+  for (const [name, own] of Object.entries(authors)) {
+    const store = createStore({ net, signed: await signed({ keys: own, follow: [] }) })
+    store.register(`${own.id}/name`).write(name)
+    link(store, pub)
+    await store.settled({ peers: 1 })
+    await store.close()
+  }
+  await pub.close()
+  return folder
+}
+
+function copy(from: string, to = freshFolder()): string {
+  cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith('lock') })
+  return to
+}
+
+test('admits an author of 0.8.0 only with the present invitation, and forwards the posts of all', async (t) => {
+  const [ann, bob] = [await createKeys(), await createKeys()]
+  const folder = await formerFolder('present', { Ann: ann, Bob: bob })
+  const backup = copy(folder)
+  let pub = await start(t, folder, { membersMax: 2 })
+  t.deepEqual([await tryLogin(pub, bob), await tryLogin(pub, bob, { invitation: 'former' })], ['uninvited', 'uninvited'])
+  const bobs = await program(t, pub, bob, 'former')
+  await ended(bobs)
+  t.deepEqual(bobs.store.names(''), [], 'Bob has got nothing')
+  const { pass } = await loginOf(pub, ann, { invitation: 'present' }).json<{ pass: string }>('/club/me')
+  const anns = await program(t, pub, ann)
+  t.ok(await eventually(() => anns.store.register(`${bob.id}/name`).value === 'Bob'), "Bob's rows are not lost")
+  t.match(await pub.run('members', '--long'), /^@\S+ unknown +unconfirmed Bob\n@\S+ 20\S+Z member +Ann$/)
+
+  await pub.close()
+  pub = await start(t, folder)
+  t.deepEqual([await tryLogin(pub, ann), await tryLogin(pub, bob)], ['in', 'uninvited'], 'after a restart')
+  pub = await start(t, backup)
+  t.deepEqual([await tryLogin(pub, ann, { pass }), await tryLogin(pub, bob, { pass })], ['in', 'uninvited'], 'after a restore')
+
+  t.comment('A pub that has only its keys learns from a device who is unconfirmed')
+  await pub.close()
+  rmSync(join(backup, 'journal'), { recursive: true })
+  pub = await start(t, backup)
+  await tryLogin(pub, ann, { pass })
+  dial(anns, pub)
+  await eventually(async () => (await pub.run('members')).includes('Bob'))
+  t.equal(await tryLogin(pub, bob), 'uninvited')
+})
+
+test('sends nothing more to a removed member once a device has told a restored pub', async (t) => {
+  const first = await start(t)
+  const [ann, bob] = [await member(t, first, 'Ann'), await member(t, first, 'Bob')]
+  await first.store.settled({ disk: true })
+  const backup = copy(first.folder)
+  await first.run('remove', 'Bob')
+  await eventually(() => ann.node.store.names('').some(({ name }) => name.endsWith('/blocks')))
+  await first.close()
+  const post = `${ann.keys.id}/post`
+  ann.node.store.register(post).write('Why Bob had to go')
+
+  const pub = await start(t, backup)
+  const bobs = await program(t, pub, bob.keys)
+  await bobs.ready()
+  const isEnded = ended(bobs)
+  dial(ann.node, pub)
+  await isEnded
+  t.ok(await eventually(() => pub.store.register(post).value !== undefined))
+  t.equal(bobs.store.register(post).value, undefined)
+})
+
+test('keeps out somebody who joined after the backup when the operator repeats the removal first', slow, async (t) => {
+  const first = await start(t)
+  const [backup, keys] = [copy(first.folder), await createKeys()]
+  const { pass } = await loginOf(first, keys, { invitation: first.invitation }).json<{ pass: string }>('/club/me')
+  const closed = await start(t, backup)
+  await closed.run('remove', keys.id)
+  await closed.close()
+  const pub = await start(t, backup)
+  t.equal(await tryLogin(pub, keys, { pass, invitation: pub.invitation }), 'removed')
+  t.equal(await tryLogin(pub, await createKeys(), { invitation: first.invitation }), 'uninvited')
+})
+
+test('lets a program join by the invitation in its address, until it is removed or the club is full', slow, async (t) => {
+  const pub = await start(t, undefined, { membersMax: 2 })
+  const listed = (invitation: string): Promise<Response> => fetch(`${pub.origin}/members?invitation=${invitation}`)
+  const [ann, archiver] = [await member(t, pub, 'Ann'), await createKeys()]
+  const node = await program(t, pub, archiver, pub.invitation)
+  t.ok(await eventually(() => node.store.register(`${ann.keys.id}/name`).value === 'Ann'))
+  t.deepEqual(await (await listed(pub.invitation)).json(), [[ann.keys.id, 'Ann']])
+  t.equal(await pub.run('members'), `${ann.keys.id} Ann\n${archiver.id}`)
+  const getsNothing = async (keys: SsbKeys, invitation: string, why: string): Promise<void> => {
+    const other = await program(t, pub, keys, invitation)
+    await ended(other)
+    t.deepEqual(other.store.names(''), [], why)
+    await other.close()
+  }
+  await getsNothing(await createKeys(), pub.invitation, 'one above membersMax')
+
+  const isEnded = ended(node)
+  const [, next = ''] = (await pub.run('remove', archiver.id)).split('invitation=')
+  await isEnded
+  await getsNothing(archiver, next, 'a removed program, also with the new invitation')
+  await getsNothing(await createKeys(), pub.invitation, 'the old invitation')
+  t.deepEqual([(await listed(pub.invitation)).status, (await listed('')).status, (await listed(next)).status], [403, 403, 200])
+})
+
+test("leaves an app's own /members to the app", async (t) => {
+  const pub = await start(t, undefined, { routes: { 'GET /members': () => 'ours' } })
+  t.equal(await loginOf(pub, await createKeys(), { invitation: pub.invitation }).json('/members'), 'ours')
+})
+
+test('refuses a page of another origin, and warns the operator once', async (t) => {
+  const pub = await start(t)
+  const warnings: string[] = []
+  const onWarning = ({ message }: Error): number => warnings.push(message)
+  process.on('warning', onWarning)
+  t.teardown(() => void process.off('warning', onWarning))
+  const [keys, origin] = [await createKeys(), 'https://club.example.org']
+  const login = new Login({ keys, identity: keys.id, net, origin, base: pub.origin })
+  t.equal(await login.json('/club/me').catch((error: Refusal) => error.code), 'wrong-origin')
+  const socket = new WebSocket(`${pub.origin.replace('http', 'ws')}/gossip`, { origin })
+  t.equal(
+    await new Promise((done) =>
+      socket.on('error', () => done('refused')).on('message', () => done('served')).on('close', () => done('refused'))
+    ),
+    'refused'
+  )
+  socket.terminate()
+  t.equal(warnings.filter((text) => text.includes(origin) && text.includes('--origin')).length, 1)
+})
+
+test("passes a route's code to the caller, and shows a deleted account to the operator", async (t) => {
+  const sell = (): never => {
+    throw new Refusal(409, 'Already sold.', 'sold')
+  }
+  const pub = await start(t, undefined, { routes: { 'GET /sell': sell } })
+  const { keys, node } = await member(t, pub, 'Ann')
+  const refusal = await loginOf(pub, keys).json('/sell').catch((error: unknown) => error) as Refusal
+  t.deepEqual([refusal.status, refusal.message, refusal.code], [409, 'Already sold.', 'sold'])
+  node.store.register('account-deleted').write(true)
+  await node.store.settled()
+  t.match(await pub.run('members', '--long'), /Z deleted +Ann$/)
+})
+
+test('takes a photo again whose file was cut short, but only with the bytes that its row names', async (t) => {
+  const pub = await start(t, undefined, { quotaBytes: 30_000 })
+  const { keys, node } = await member(t, pub, 'Ann')
+  const [login, id] = [loginOf(pub, keys), 'a'.repeat(32)]
+  const jpeg = (): Buffer<ArrayBuffer> => Buffer.concat([Buffer.from('ffd8ff', 'hex'), randomBytes(29_997)])
+  const hashOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex')
+  const put = (body: Buffer<ArrayBuffer>): Promise<number> =>
+    login.fetch(`/club/photo?id=${id}&hash=${hashOf(body)}`, { method: 'PUT', body }).then(
+      () => 200,
+      (error: Refusal) => error.status
+    )
+  const bytes = jpeg()
+  node.store.register(`${keys.id}/photos/${id}`).write({ hash: hashOf(bytes), size: bytes.length })
+  await Promise.all([node.store.settled(), put(bytes)])
+  t.deepEqual(await login.json('/club/photos'), [id])
+  const [name = ''] = readdirSync(pub.folder, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith(id))
+  truncateSync(join(pub.folder, name), 100)
+  t.deepEqual(await login.json('/club/photos'), [])
+  t.deepEqual([await put(jpeg()), await put(bytes)], [409, 200])
+  t.ok(readFileSync(join(pub.folder, name)).equals(bytes), 'the quota does not count the file that is replaced')
+})
+
+test('refuses a misspelt option, and frees the port when its folder is in use', async (t) => {
+  t.match(await startPub({ net, orgin: '' } as ClubPubOptions).catch(String) as string, /ERR_OPTION.*orgin/)
+  const pub = await start(t)
+  t.match(await startPub({ net, port: 0, folder: pub.folder }).catch(String) as string, /ERR_LOCKED/)
+  t.equal(await pub.run('members'), '', 'the first pub goes on')
+})
