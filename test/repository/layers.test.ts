@@ -79,6 +79,14 @@ test('reports an import between two modules of one layer', (t) => {
   t.end()
 })
 
+test('lets the club import only entries, and nothing import the club', (t) => {
+  const from = (path: string) => ({ 'lib/club/page/club.ts': `import '../../${path}.js'`, [`lib/${path}.ts`]: 'export {}' })
+  each(t, [], { 'an entry': from('signed/index') })
+  each(t, ['port'], { 'an inner file': from('signed/reach') })
+  each(t, ['up'], { 'a node': { 'lib/node/node.ts': "import '../club/page/club.js'", 'lib/club/page/club.ts': 'export {}' } })
+  t.end()
+})
+
 test('reports a file in no layer, a missing file, and an import from outside lib', (t) => {
   each(t, ['layer'], { 'a file': { 'lib/utils.ts': 'export {}' }, 'a folder': { 'lib/helpers/a.ts': 'export {}' } })
   each(t, ['missing'], {

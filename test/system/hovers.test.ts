@@ -86,7 +86,7 @@ test('shows an example in the hover of each factory', (t) => {
 })
 
 for (const { name, code } of readExamples()) {
-  const isForPages = code.includes("'pull-gossip/browser'")
+  const isForPages = /'pull-gossip\/(browser|club)'/.test(code)
   const skip = isForPages ? withoutBrowser : lack(linkOthers(code))
   test(`the example of ${name} prints what it says${isForPages ? ' in a page' : ', and ends'}`, { skip }, async (t) => {
     const said = [...code.matchAll(/\/\/ prints: (.*)$/gm)].map(([, line]) => line)
