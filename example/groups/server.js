@@ -8,9 +8,11 @@
  * HTTPS in front of this server. The pub's files are in `data`.
  * In a copy of this folder, first run `npm install path/to/pull-gossip-0.9.0.tgz`.
  */
+import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
+import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { WebSocketServer } from 'ws'
 import { boxesOf, ownerOf, pub, serve } from './pub.js'
@@ -26,12 +28,23 @@ const { outputFiles: [script] } = await build({
   format: 'esm',
   write: false
 })
-const files = new Map([
-  ['/', { type: 'text/html', body: readFileSync('index.html') }],
-  ['/style.css', { type: 'text/css', body: readFileSync('style.css') }],
-  ['/page.js', { type: 'text/javascript', body: script.contents }],
-  ['/offline.js', { type: 'text/javascript', body: readFileSync('offline.js') }]
-])
+const files = new Map()
+const hashOf = (body) => createHash('sha256').update(body).digest('hex').slice(0, 16)
+const addFile = (path, type, body, caching = 'no-cache') => files.set(path, { type, body, zipped: gzipSync(body), caching })
+
+// The HTML names each file by its hash, so that offline.js never mixes two versions.
+let html = readFileSync('index.html', 'utf8')
+for (const [name, type, body] of [
+  ['page.js', 'text/javascript', script.contents],
+  ['style.css', 'text/css', readFileSync('style.css')]
+]) {
+  const path = `/${name.replace('.', `-${hashOf(body)}.`)}`
+  html = html.replace(`"${name}"`, `"${path}"`)
+  addFile(path, type, body, 'max-age=31536000, immutable')
+  addFile(`/${name}`, type, body)
+}
+addFile('/', 'text/html', html)
+addFile('/offline.js', 'text/javascript', readFileSync('offline.js'))
 
 const json = (value = null) => ({ type: 'application/json', body: JSON.stringify(value) })
 
@@ -45,11 +58,15 @@ async function answer(request) {
 }
 
 const server = createServer(async (request, response) => {
-  const { status = 200, type = 'text/plain', body } = await answer(request).catch(({ message }) => ({
+  const { status = 200, type = 'text/plain', body, zipped, caching = 'no-store' } = await answer(request).catch((
+    { message }
+  ) => ({
     status: 400,
     body: message
   }))
-  response.writeHead(status, { 'content-type': `${type}; charset=utf-8`, 'cache-control': 'no-store' }).end(body)
+  const headers = { 'content-type': `${type}; charset=utf-8`, 'cache-control': caching, vary: 'accept-encoding' }
+  const isZipped = zipped !== undefined && /\bgzip\b/.test(request.headers['accept-encoding'] ?? '')
+  response.writeHead(status, isZipped ? { ...headers, 'content-encoding': 'gzip' } : headers).end(isZipped ? zipped : body)
 })
 new WebSocketServer({ server, path: '/rooms', maxPayload: 1 << 20 }).on('connection', serve)
 await once(server.listen(port, address), 'listening')
