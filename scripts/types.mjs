@@ -12,3 +12,13 @@ for (const args of [newest('tsconfig.json'), newest('program/page'), ['scripts/o
   const { status } = spawnSync(process.execPath, [...engine, ...args], { stdio: 'inherit' })
   if (status !== 0) process.exit(1)
 }
+
+// The example is JavaScript, and has other settings than lib. So only what is wrong outside lib counts.
+const example = spawnSync(process.execPath, [...engine, ...newest('example/friends.tsconfig.json'), '--pretty', 'false'], {
+  encoding: 'utf8'
+})
+const complaints = (example.stdout + example.stderr).split(/^(?=\S)/m).filter((text) => text !== '' && !text.startsWith('lib/'))
+if (complaints.length > 0 || example.status === null) {
+  console.error(complaints.join(''))
+  process.exit(1)
+}

@@ -1,7 +1,35 @@
 /**
  * The part of the page that only the demo has: a first friend, and the switch that makes the pub lie.
  */
+import { formerExports } from 'pull-gossip/club'
 import { $ } from './dom.js'
+
+/**
+ * Opens an account without a club, behind those parts of a club's interface that page.js needs. An app
+ * of your own does that with `keepNode`, as in docs/guide/social-app.md.
+ */
+export async function openDemoAccount(options) {
+  const account = await formerExports.club.openAccount(options)
+  const { identity, graph, tab } = account
+  tab.subscribe(() => tab.value?.connect('/gossip'))
+  const listeners = new Set()
+  const tell = () => listeners.forEach((listener) => listener())
+  account.subscribe(tell)
+  tab.status.subscribe(tell)
+  return {
+    identity,
+    graph,
+    /** @returns {Omit<import('pull-gossip/club').ClubState, 'hasInvitation' | 'invitationLink'>} */
+    get value() {
+      const { session, isLeaving, isDeleted } = account
+      const state = { ...tab.status.value, ...formerExports.status.nodeSummaryOf(tab.status.value, session !== null) }
+      if (isLeaving || isDeleted) return { ...state, status: isDeleted ? 'deleted' : 'deleting', store: null, me: null }
+      return { ...state, store: session?.store ?? null, me: session?.me ?? null }
+    },
+    subscribe: (listener) => void listeners.add(listener),
+    deleteAccount: () => account.delete()
+  }
+}
 
 /** Returns a function to call with each new app and the follow graph. */
 export function demoPage(user, firstFriend) {
@@ -21,7 +49,6 @@ export function demoPage(user, firstFriend) {
     graph.follow(firstFriend)
   }
 
-  navigator.serviceWorker?.register('/offline.js').catch(() => {}) // Without it, the page loads only online.
   $('demo').hidden = false
   $('lying').onchange = () => fetch(`/lying?${$('lying').checked}`, { method: 'PUT' })
   fetch('/lying').then(async (response) => {

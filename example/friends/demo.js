@@ -46,7 +46,7 @@ function relay(socket) {
     const { source, sink } = store.createStream(options)
     return { sink, source: (abort, done) => source(abort, (end, frame) => done(end, end || !isLying ? frame : forged(frame))) }
   }
-  const end = replicate({ createStream }, socket, { onEnd: () => sessions.delete(end) })
+  const end = replicate({ host: store.host, createStream }, socket, { onEnd: () => sessions.delete(end) })
   sessions.add(end)
 }
 

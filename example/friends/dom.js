@@ -1,12 +1,19 @@
 /**
  * Draws live handles without a framework. People's text goes into the page only as text.
  */
+
+/** @type {(id: string) => any} */
 export const $ = (id) => document.getElementById(id)
 
-/** Makes an element, and skips children that are false. A `key` tells the items of a list apart. */
+/**
+ * Makes an element, and skips children that are false. A `key` tells the items of a list apart.
+ *
+ * @param {string} tag
+ * @param {Record<string, unknown>} properties
+ */
 export function element(tag, { key, ...properties }, ...children) {
   const made = Object.assign(document.createElement(tag), properties)
-  if (key !== undefined) made.dataset.key = key
+  if (key !== undefined) made.dataset.key = String(key)
   made.append(...children.filter((child) => child !== false))
   return made
 }
@@ -28,6 +35,10 @@ const keyOf = (node) => `${node.nodeName} ${node.dataset?.key}`
 function update(old, fresh) {
   if (old.nodeValue !== fresh.nodeValue) old.nodeValue = fresh.nodeValue
   if (old instanceof Text) return
+  if (old instanceof HTMLImageElement && old.dataset.key !== undefined) { // The club sets a photo's `src`, when it is near the screen.
+    old.alt = fresh.alt
+    return
+  }
   for (const name of old.getAttributeNames()) if (!fresh.hasAttribute(name)) old.removeAttribute(name)
   for (const { name, value } of fresh.attributes) if (old.getAttribute(name) !== value) old.setAttribute(name, value)
   old.onclick = fresh.onclick

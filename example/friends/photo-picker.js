@@ -30,7 +30,12 @@ export class PhotoPicker {
     const image = element('img', { src: URL.createObjectURL(file), alt: '' })
     const preview = element(
       'button',
-      { type: 'button', ariaLabel: `Remove ${file.name}`, onclick: () => this.#remove(preview) },
+      {
+        type: 'button',
+        ariaLabel: `Remove ${file.name}`,
+        className: file.type === 'image/gif' ? 'gif' : '',
+        onclick: () => this.#remove(preview)
+      },
       image
     )
     this.#files.set(preview, file)

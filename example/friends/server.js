@@ -5,24 +5,25 @@
  *     npm start -- --club [port] [address]   a club: prints its invitation, and keeps the pub's files in `data`
  *
  * docs/operations/club.md has a club's other flags. Read app.js for the data, and page.js for the
- * page. The folder `club` has what any such app needs: joining, logins, photos and accounts.
+ * page. Joining, logins, photos and accounts come from `pull-gossip/club` and `pull-gossip/club-server`.
  * Add `?as=other` to the page's address for a second person.
  */
 import { parseArgs } from 'node:util'
+import { startPub } from 'pull-gossip/club-server'
 import { net } from './app.js'
 import { pageRoutes } from './club/pub/page-routes.js'
-import { startPub } from './club/pub/pub.js'
 
-const options = {
+const options = /** @type {const} */ ({
   club: { type: 'boolean' },
   origin: { type: 'string' },
   data: { type: 'string', default: 'data' },
   'members-max': { type: 'string', default: '500' },
   'quota-mb': { type: 'string', default: '200' }
-}
+})
 const { values, positionals } = parseArgs({ options, allowPositionals: true })
 const [port = '8080', address = '127.0.0.1'] = positionals
 
+/** @param {'members-max' | 'quota-mb'} flag */
 function numberOf(flag) {
   if (/^[1-9]\d*$/.test(values[flag])) return Number(values[flag])
   throw new Error(`--${flag} must be a whole number above 0, not ${JSON.stringify(values[flag])}.`)
@@ -32,7 +33,7 @@ async function startClub() {
   const membersMax = numberOf('members-max')
   const pub = await startPub({
     net,
-    port,
+    port: Number(port),
     address,
     origin: values.origin,
     folder: values.data,

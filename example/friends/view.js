@@ -23,10 +23,19 @@ function textPart({ text, tag, url }) {
 export class View {
   /** The IDs of the new posts that this view has drawn. */
   drawnNews = []
+  /** The images that this view has made, for `showPhotos`. */
+  images = []
 
-  /** `actions` has what the buttons do. `membership` is that of a club; the demo has none. */
-  constructor({ app, graph, read, actions, news, membership }) {
-    Object.assign(this, { app, read, actions, membership })
+  /**
+   * `actions` has what the buttons do. The demo has no `club`.
+   *
+   * @param {{ app: import('./app.js').App, club: import('pull-gossip/club').Club | null } & Record<string, any>} parts
+   */
+  constructor({ app, graph, read, actions, news, club }) {
+    this.app = app
+    this.read = read
+    this.actions = actions
+    this.club = club
     this.distances = read(graph)
     this.news = news.postsIn(app, read).filter(hasContent)
   }
@@ -41,7 +50,12 @@ export class View {
     ].filter(Boolean).join(' and ')
   }
 
-  /** The title and the posts of a place: a hashtag, a person, a thread, the new posts, or the feed. */
+  /**
+   * The title and the posts of a place: a hashtag, a person, a thread, the new posts, or the feed.
+   *
+   * @param {Record<string, any>} place
+   * @param {number} count
+   */
   feed({ tag, by, thread, news }, count) {
     const { posts } = this.app
     if (news !== undefined) return this.#newThreads(count)
@@ -58,7 +72,7 @@ export class View {
   people() {
     const rankOf = (identity) => [1, 2, -1].indexOf(this.distances.get(identity))
     return [...this.distances.keys()]
-      .filter((identity) => identity !== this.app.me.identity && !this.membership?.isPub(identity))
+      .filter((identity) => identity !== this.app.me.identity && !['pub', 'deleted'].includes(this.club?.roleOf(identity) ?? ''))
       .map((identity) => ({ identity, rank: rankOf(identity), name: this.#nameOf(identity) }))
       .sort((a, b) => a.rank - b.rank || a.name.localeCompare(b.name))
       .map(({ identity }) => this.#person(identity))
@@ -66,11 +80,15 @@ export class View {
 
   avatar(identity) {
     const [row] = this.read(this.app.avatarOf(identity))
-    const src = row && this.app.photos?.urlOf(identity, row.photo)
-    if (src !== undefined) return element('img', { className: 'avatar', src, alt: '' })
+    const image = row !== undefined && this.#image(identity, row.photo, '')
     const hue = [...identity].reduce((sum, char) => (sum * 31 + char.charCodeAt(0)) % 360, 0)
     const [initial] = this.#nameOf(identity)
-    return element('span', { className: 'avatar', style: `--hue: ${hue}`, ariaHidden: true }, initial.toUpperCase())
+    return element('span', { className: 'avatar', style: `--hue: ${hue}`, ariaHidden: true }, initial.toUpperCase(), image)
+  }
+
+  /** Call it after drawing. An image that is not in the page was dropped for an equal one that was there before. */
+  showPhotos() {
+    for (const { image, by, photo } of this.images) if (image.isConnected) this.club?.photos.show(image, by, photo)
   }
 
   #isAnswer({ parent }) {
@@ -79,7 +97,7 @@ export class View {
 
   /** The threads with new posts. Those in which somebody has answered this person come first. */
   #newThreads(count) {
-    const posts = this.news.toSorted((a, b) => this.#isAnswer(b) - this.#isAnswer(a))
+    const posts = this.news.toSorted((a, b) => Number(this.#isAnswer(b)) - Number(this.#isAnswer(a)))
     const roots = [...new Set(posts.map((post) => (post.parent && this.app.posts.get(post.parent)) || post))]
     const items = roots.slice(0, count).map((post) => this.#thread(post, count))
     return { title: 'New since your last visit', items, hasMore: roots.length > count }
@@ -133,12 +151,18 @@ export class View {
 
   /** The frame has the photo's shape from the start, so that the feed does not jump when it arrives. */
   #photo(by, photo) {
-    const src = this.app.photos?.urlOf(by, photo)
     const ratio = typeof photo.width === 'number' && typeof photo.height === 'number' && photo.width / photo.height
     const frame = { key: photo.id, className: 'photo', style: `--ratio: ${Math.min(2, Math.max(0.8, ratio || 1))}` }
-    if (src === undefined) return element('span', frame, 'This photo is not here yet.')
-    const image = element('img', { src, alt: `A photo by ${this.#nameOf(by)}` })
-    return element('button', { ...frame, onclick: () => this.actions.enlarge(src) }, image)
+    const image = this.#image(by, photo, `A photo by ${this.#nameOf(by)}`)
+    const onclick = ({ currentTarget }) => this.actions.enlarge(currentTarget.lastChild)
+    return element('button', { ...frame, onclick }, element('span', {}, 'This photo is not here yet.'), image)
+  }
+
+  /** Its key names the photo, so `show` of dom.js keeps the element only for that photo. */
+  #image(by, photo, alt) {
+    const image = element('img', { key: `${by} ${photo.id} ${photo.hash}`, alt })
+    this.images.push({ image, by, photo })
+    return image
   }
 
   #likeButton(post) {
@@ -165,8 +189,8 @@ export class View {
   }
 
   #relationOf(identity, distance) {
-    if (this.membership?.isRemoved(identity)) return 'removed from the club'
-    return this.membership !== undefined && distance === 2 ? 'member' : relations.get(distance)
+    if (this.club?.roleOf(identity) === 'removed') return 'removed from the club'
+    return this.club !== null && distance === 2 ? 'member' : relations.get(distance)
   }
 
   #author(identity) {

@@ -4,7 +4,8 @@
  */
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import { pageOf } from '../../docs/pages.js'
 import { profileOf } from '../../support/browser.js'
@@ -13,23 +14,25 @@ import { holds, host, skip } from '../../support/chromium.js'
 import { eventually, until } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 import { freePort } from '../../support/loopback.js'
+import { openRelease } from '../../support/released.js'
 import { installed, startExample } from './example.js'
-import { landscape, operate, photosIn, post, press, says, showsPhotos, visit } from './friends.js'
+import { enter, joinUnasked, landscape, operate, photosIn, post, press, says, shows, showsPhotos, visit } from './friends.js'
 
 const blocksOf = (path: string, wanted: string): string[] =>
   pageOf(`docs/${path}.md`).blocks.filter(({ language }) => language === wanted).map(({ text }) => text)
 
-/** Starts a process until the test ends, and returns a function that returns its output. */
-function run(t: Test, cwd: string, command: string, ...args: string[]): () => string {
+/** Starts a process until the test ends. */
+function run(t: Test, cwd: string, command: string, ...args: string[]): { output: () => string; stop: () => Promise<unknown> } {
   const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'inherit'] })
   const ended = once(child, 'close')
   let output = ''
   child.stdout.on('data', (chunk) => output += String(chunk))
-  t.teardown(() => {
+  const stop = (): Promise<unknown> => {
     child.kill()
     return ended
-  })
-  return () => output
+  }
+  t.teardown(stop)
+  return { output: () => output, stop }
 }
 
 /** Writes an app into a new folder, starts it, and resolves with its invitation. */
@@ -37,8 +40,16 @@ async function startApp(t: Test, folder: string, files: Record<string, string>):
   mkdirSync(folder)
   cpSync(`${installed('friends')}/club`, `${folder}/club`, { recursive: true })
   for (const [name, text] of Object.entries(files)) writeFileSync(`${folder}/${name}`, text.replace('8080', '0'))
-  const output = run(t, folder, process.execPath, 'server.js')
+  const { output } = run(t, folder, process.execPath, 'server.js')
   return until('the app had started', () => /^open (.*)\n/.exec(output())?.[1] ?? null)
+}
+
+async function joinMarket(t: Test, link: string, name: string): Promise<Page> {
+  const page = await visit(t, link)
+  await page.getByLabel('Your name').fill(name)
+  await press(page, 'Join')
+  await says(page, 'Up to date')
+  return page
 }
 
 for (const isWhole of [false, true]) {
@@ -50,17 +61,16 @@ for (const isWhole of [false, true]) {
       server = server.replace(/^const pub = .*\n/m, () => routes)
       page = page.replace(/^const itemOf.*\n/m, '').replace(/^form.onsubmit.*?^}\n/ms, '') +
         blocksOf('recipes/photos', 'js').join('') + door + 'Object.assign(globalThis, { club, openClub })'
-      html = html.replace('<button>', `${blocksOf('recipes/photos', 'html').join('')}$&`) +
+      html = html.replace('<button>Post', `${blocksOf('recipes/photos', 'html').join('')}$&`) +
         blocksOf('recipes/login', 'html').join('')
     }
     const folder = `${installed('friends')}/recipe-${isWhole}`
     const link = await startApp(t, folder, { 'server.js': server, 'page.js': page, 'index.html': html })
-    const ann = await visit(t, link)
-    await says(ann, 'Up to date')
+    const ann = await joinMarket(t, link, 'Ann')
     await ann.getByLabel('Your offer').fill('<b>Boots</b>')
     if (isWhole) await ann.getByLabel('Photos').setInputFiles(await landscape(ann, 0))
     await (isWhole ? ann.getByRole('button', { name: 'Post' }).dblclick() : press(ann, 'Post'))
-    const bob = await visit(t, link)
+    const bob = await joinMarket(t, link, 'Bob')
     await says(bob, '<b>Boots</b>')
     t.equal((await operate(folder, 'members')).match(/^@/gm)?.length, 2)
     if (!isWhole) return
@@ -68,7 +78,7 @@ for (const isWhole of [false, true]) {
     await holds(bob, `document.querySelector('img')?.naturalWidth === 1200`)
     t.equal(await ann.locator('li').count(), 1, 'a double click posts once')
     await ann.getByLabel('Photos').setInputFiles(await landscape(ann, 90))
-    const refused = `club.photos.attach(document.forms[0].pictures.files, async () => { throw 'refused' }).catch(String)`
+    const refused = `club.photos.attach(document.forms.offer.pictures.files, async () => { throw 'refused' }).catch(String)`
     t.equal(await ann.evaluate(refused), 'refused', 'an async write that fails keeps no photo')
     const [dialog] = await Promise.all([bob.waitForEvent('dialog'), press(bob, 'Show the door code')])
     t.match(dialog.message(), /for @.* is 4711/)
@@ -79,9 +89,52 @@ for (const isWhole of [false, true]) {
     await ann.evaluate(
       `openClub({ net: 'market', user: 'other', limits: { livesMax: -1 } }).then((other) => void (club = other))`
     )
-    await holds(ann, `/^Could not start.*livesMax/.test(club.value.status)`) // The option has reached the node.
+    await holds(ann, `club.value.status === 'failed' && /livesMax/.test(club.value.error.message)`) // The option has reached the node.
   })
 }
+
+const ninth = openRelease('0.9.0')
+
+test(
+  'syncs an app of 0.9.0 with its copied modules, and with the files that replace them',
+  { skip: skip || lack(ninth.why) },
+  async (t) => {
+    if (ninth.project === null) return
+    const old = installed('friends', { project: ninth.project, commit: '88b4aba4' })
+    const [folder, port] = [`${installed('friends')}/ninth`, String(await freePort())]
+    cpSync(old, folder, { recursive: true, filter: (path) => path !== `${old}/node_modules` })
+
+    /** Starts the old app on today's package. Its pub and its page each take the old modules or the new files. */
+    async function start(pub: string, page: string): Promise<{ link: string; stop: () => Promise<unknown> }> {
+      for (const [from, name] of [[pub, 'pub-side'], [page, 'club']] as const) {
+        rmSync(`${folder}/${name}`, { recursive: true, force: true })
+        cpSync(`${from}/club`, `${folder}/${name}`, { recursive: true })
+      }
+      writeFileSync(
+        `${folder}/server.js`,
+        readFileSync(`${old}/server.js`, 'utf8').replace('./club/pub/pub.js', './pub-side/pub/pub.js')
+      )
+      const { output, stop } = run(t, folder, process.execPath, 'server.js', '--club', port)
+      return { link: await until('the app had started', () => /^open (.*)\n/.exec(output())?.[1] ?? null), stop }
+    }
+
+    const first = await start(installed('friends'), old)
+    const ann = await joinUnasked(t, first.link, 'Ann')
+    await post(ann, 'From the old modules', await landscape(ann, 0))
+    await says(ann, 'Up to date')
+    await first.stop()
+    const { link } = await start(old, installed('friends'))
+    const bob = await joinUnasked(t, link, 'Bob')
+    await post(bob, 'From the new files', await landscape(bob, 90))
+    await ann.evaluate(`dispatchEvent(new Event('online'))`)
+    for (const page of [ann, bob]) {
+      await shows(page, 'Bob From the new files ♥ 0', 'Ann From the old modules ♥ 0')
+      await showsPhotos(page, 2)
+    }
+    await operate(folder, 'remove', 'Bob')
+    await says(bob, 'You were removed')
+  }
+)
 
 const withoutNginx = lack(spawnSync('nginx', ['-v']).status === 0 ? null : 'there is no nginx')
 
@@ -106,6 +159,7 @@ test('serves a club through nginx with TLS, and restores its backup', { skip: sk
 
   const ann = await (await profileOf(t, { ignoreHTTPSErrors: true })).newPage()
   await ann.goto(pub.url)
+  await enter(ann, 'Ann')
   await post(ann, 'Before the backup', await landscape(ann, 0))
   await says(ann, 'Up to date')
   shell('tar -czf')
@@ -122,6 +176,7 @@ test('serves a club through nginx with TLS, and restores its backup', { skip: sk
 
   const bob = await (await profileOf(t, { ignoreHTTPSErrors: true })).newPage()
   await bob.goto(pub.url)
+  await enter(bob, 'Bob')
   await showsPhotos(bob, 2)
   t.equal(await operate(pub.folder, 'invitation'), `${pub.url}\n`)
   const log = readFileSync(`${authority.folder}/log`, 'utf8')

@@ -6,28 +6,29 @@ import test, { type Test } from 'tape'
 import { skip } from '../../support/chromium.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { startExample } from './example.js'
-import { addFriend, identityOf, join, landscape, operate, photosIn, post } from './friends.js'
+import { addFriend, enter, identityOf, join, landscape, operate, photosIn, post } from './friends.js'
 import { press, pressAt, says, shows, unfold, visit } from './friends.js'
 
 const scratch = scratchFolder()
 const dayMs = 86_400_000
 
-async function visitWithClock(t: Test, url: string, aheadMs: number): Promise<Page> {
+async function visitWithClock(t: Test, url: string, name: string, aheadMs: number): Promise<Page> {
   const page = await visit(t, 'about:blank')
   page.removeAllListeners('request')
   await page.addInitScript(`{ const { now } = Date; Date.now = () => now() + ${aheadMs} }`)
   await page.goto(url)
+  await enter(page, name)
   return page
 }
 
 test('syncs posts and deletions when one clock is a day ahead, and one a day behind', { skip }, async (t) => {
   const data = `${scratch}/clocks`
   const pub = await startExample(t, 'friends', ['--club', '0', '--data', data])
-  const [fast, slow] = [await visitWithClock(t, pub.url, dayMs), await visitWithClock(t, pub.url, -dayMs)]
+  const [fast, slow] = [await visitWithClock(t, pub.url, 'Ann', dayMs), await visitWithClock(t, pub.url, 'Bob', -dayMs)]
   await post(fast, 'Fast', await landscape(fast, 0))
-  await shows(slow, '@.{8} Fast ♥ 0')
+  await shows(slow, 'Ann Fast ♥ 0')
   await post(slow, 'Slow', await landscape(slow, 90))
-  await shows(fast, '@.{8} Slow ♥ 0', '@.{8} Fast ♥ 0')
+  await shows(fast, 'Bob Slow ♥ 0', 'Ann Fast ♥ 0')
   const dateOf = `Date.parse(document.querySelector('article small').textContent)`
   t.ok(Math.abs(await fast.evaluate<number>(dateOf) - Date.now()) < dayMs / 2, 'a post has the right date')
 
@@ -40,7 +41,7 @@ test('syncs posts and deletions when one clock is a day ahead, and one a day beh
   await startExample(t, 'friends', ['--club', new URL(pub.url).port, '--data', data])
   for (const page of [fast, slow]) await page.evaluate(`dispatchEvent(new Event('online'))`)
   for (const page of [fast, slow]) {
-    await shows(page, '@.{8} Offline ♥ 0', '@.{8} Fast ♥ 0')
+    await shows(page, 'Ann Offline ♥ 0', 'Ann Fast ♥ 0')
     await says(page, 'Up to date')
   }
   t.equal(photosIn(data).length, 1)
@@ -62,6 +63,7 @@ test("hides a removed member's posts also from those who follow that member", { 
 
   t.comment('The removed member deletes the account, which the pub does not confirm')
   await says(bob, 'You were removed')
+  t.equal(await bob.locator('#problem').textContent(), '', 'the page shows no error code')
   await unfold(bob)
   await press(bob, 'Delete my account')
   await says(bob, 'Your account is deleted')

@@ -10,7 +10,21 @@ import { lack } from '../../support/lack.js'
 import { openRelease } from '../../support/released.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { startExample, type Example } from './example.js'
-import { answer, follow, identityOf, join, landscape, operate, photosIn, post, press, pressAt, says } from './friends.js'
+import {
+  answer,
+  enter,
+  follow,
+  identityOf,
+  join,
+  joinUnasked,
+  landscape,
+  operate,
+  photosIn,
+  post,
+  press,
+  pressAt,
+  says
+} from './friends.js'
 import { shows, showsPhotos, unfold, visit, type File } from './friends.js'
 import { picture } from './opened.js'
 
@@ -75,15 +89,24 @@ test('keeps a club whole through a month of joins, photos, restores and a remova
   await press(phone, 'Link another device')
   await says(phone, '#device=')
   const link = await phone.locator('#device-link').innerText()
-  const laptop = await visit(t, link)
+  const laptop = await visit(t, pub.url)
+  await says(laptop, 'New here, or already a member?')
+  await laptop.setViewportSize({ width: 360, height: 740 })
+  await picture(laptop, 'friends-month-welcome')
+  await laptop.setViewportSize({ width: 1240, height: 1000 })
+  await laptop.getByLabel('Paste an invitation').fill(`Here you are: ${link}.`)
+  await Promise.all([laptop.waitForEvent('load'), press(laptop, 'Open')])
   await showsPhotos(laptop, 2)
+  t.match(await run('members'), /^@\S+ Ann\n$/, 'opening the invitation has made no member')
+  t.equal(await laptop.locator('#former button').count(), 0, 'and no account to switch to')
   t.deepEqual([await identityOf(laptop), laptop.url()], [await identityOf(phone), `${origin}/`])
   t.equal(await laptop.getByLabel('Your name').inputValue(), 'Ann')
   const bob = await visit(t, link)
   await says(bob, 'This link was already used')
   await follow(bob, pub.url)
+  await enter(bob, 'Bob')
+  await says(bob, 'Save my account file')
   await showsPhotos(bob, 2)
-  await bob.getByLabel('Your name').fill('Bob')
   t.deepEqual(await bob.evaluate(`[...document.querySelectorAll('article p a')].map(({ href }) => href)`), [
     'https://example.org/a_(b)?c#d'
   ])
@@ -169,21 +192,18 @@ test('keeps a club whole through a month of joins, photos, restores and a remova
   const identity = await identityOf(cara)
   await (await cara.context().newCDPSession(cara)).send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' })
   await cara.reload()
-  await says(cara, 'Already a member?')
-  await post(cara, 'Unsent')
+  await says(cara, 'New here, or already a member?')
   await openFile(cara, Buffer.from(`\ufeff${saved.replaceAll('\n', ' \r\n').replace(/\S{60}/, '$&\r\n> ')}`, 'utf16le'))
   await shows(cara, ...feed)
   await showsPhotos(cara, 6)
   t.equal(await identityOf(cara), identity)
-  await unfold(cara)
-  await Promise.all([cara.waitForEvent('load'), cara.getByRole('button', { name: 'Switch to' }).click()])
-  await shows(cara, '@.{8} Unsent ♥ 0')
 
   t.comment('Ann deletes her account on one device')
   await unfold(phone)
   await press(phone, 'Delete my account')
   await says(phone, 'Your account is deleted')
   await pubHasPhotos(3)
+  await holds(cara, `document.querySelector('#people li') === null`)
   await openLaptop()
   await says(laptop, 'Your account is deleted')
   t.deepEqual(await laptop.evaluate('caches.keys()'), ['files'])
@@ -211,21 +231,27 @@ test('says why a picture, an account file, a full quota or a wrong origin is ref
 
   await says(ann, 'Up to date')
   const [stored = ''] = photosIn(data)
-  writeFileSync(stored, Buffer.alloc(990_000))
+  // The pub heals neither file: one has the right size, and the other has no row.
+  writeFileSync(stored, Buffer.alloc(readFileSync(stored).length))
+  const filler = stored.slice(0, -32) + '0'.repeat(32)
+  writeFileSync(filler, Buffer.alloc(990_000 - Math.max(readFileSync(stored).length, 20_000)))
   await post(ann, 'One too many', await landscape(ann, 90))
   await says(ann, 'Your 1 MB for photos are used up')
   const bob = await join(t, pub.url, 'Bob')
   await shows(bob, 'Ann One too many ♥ 0', 'Ann My text ♥ 0')
+  await bob.locator('.photo').last().scrollIntoViewIfNeeded()
   await bob.waitForResponse((response) => response.url().includes(stored.slice(-32)))
-  t.equal(await bob.locator('.photo img').count(), 0, 'a reader does not show other bytes than the post names')
+  t.equal(await bob.locator('.photo img[src]').count(), 0, 'a reader does not show other bytes than the post names')
   await pressAt(ann, 'My text', 'Delete')
   await says(ann, 'Up to date')
   await showsPhotos(bob, 1)
 
   await pub.stop()
-  await startExample(t, 'friends', ['--club', new URL(pub.url).port, '--data', data, '--origin', 'https://club.example.org'])
+  const flags = ['--data', data, '--origin', 'https://club.example.org']
+  const { log } = await startExample(t, 'friends', ['--club', new URL(pub.url).port, ...flags])
   await ann.reload()
   await says(ann, '--origin')
+  t.ok(await eventually(() => log().includes('--origin')), 'the pub tells its operator too')
 })
 
 const { project, why } = openRelease('0.8.0')
@@ -234,7 +260,7 @@ test('keeps the members and posts of a club of 0.8.0', { skip: why === null ? sk
   if (project === null) return
   const old = await startExample(t, 'friends', ['--club', '0'], { project, commit: 'a608ae61' })
   const { origin, port } = new URL(old.url)
-  const [ann, bob] = [await join(t, old.url, 'Ann'), await join(t, old.url, 'Bob')]
+  const [ann, bob] = [await joinUnasked(t, old.url, 'Ann'), await joinUnasked(t, old.url, 'Bob')]
   const identity = await identityOf(ann)
   await post(bob, 'Never back')
   await says(bob, 'Up to date')
@@ -250,6 +276,7 @@ test('keeps the members and posts of a club of 0.8.0', { skip: why === null ? sk
   const cara = await join(t, pub.url, 'Cara')
   for (const page of [ann, cara]) await shows(page, 'Ann With a photo ♥ 0', 'Ann Unsent ♥ 0', 'Bob Never back ♥ 0')
   await showsPhotos(cara, 1)
+  t.match(await operate(pub.folder, 'members', '--long', '--data', data), /^@\S+ unknown +unconfirmed Bob\n.* member +Ann\n/)
   t.equal(await identityOf(ann), identity)
   await unfold(ann)
   await says(ann, 'cannot leave this browser')
@@ -271,7 +298,7 @@ test('keeps the members, photos and account files of a club of 0.9.0', { skip: s
   if (ninth.project === null) return
   const data = `${scratch}/ninth`
   const old = await startExample(t, 'friends', ['--club', '0', '--data', data], { project: ninth.project, commit: '88b4aba4' })
-  const ann = await join(t, old.url, 'Ann')
+  const ann = await joinUnasked(t, old.url, 'Ann')
   const identity = await identityOf(ann)
   await post(ann, 'With a photo', await landscape(ann, 200))
   await says(ann, 'Up to date')
@@ -284,7 +311,7 @@ test('keeps the members, photos and account files of a club of 0.9.0', { skip: s
   t.equal(pub.url, old.url, 'the invitation lasts')
   await comeBack()
   const laptop = await visit(t, pub.url)
-  await unfold(laptop)
+  await says(laptop, 'New here')
   await openFile(laptop, account)
   for (const page of [ann, laptop]) {
     await shows(page, 'Ann Unsent ♥ 0', 'Ann With a photo ♥ 0')

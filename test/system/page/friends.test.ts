@@ -13,7 +13,21 @@ import { holds, skip, writesEnd } from '../../support/chromium.js'
 import { lack } from '../../support/lack.js'
 import { openRelease } from '../../support/released.js'
 import { startExample } from './example.js'
-import { addFriend, answer, follow, identityOf, join, post, press, pressAt, says, shows, unfold, visit } from './friends.js'
+import {
+  addFriend,
+  answer,
+  enter,
+  follow,
+  identityOf,
+  join,
+  post,
+  press,
+  pressAt,
+  says,
+  shows,
+  unfold,
+  visit
+} from './friends.js'
 import { memberIn } from './friends-pub.js'
 import { expectOutage, opened, picture } from './opened.js'
 
@@ -100,9 +114,7 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   const zoe = await visit(t, origin)
   await says(zoe, 'needs a valid invitation')
   await follow(zoe, `${first.url}.`)
-  await says(zoe, 'Up to date')
-  await zoe.getByLabel('Your name').fill('Zoe')
-  await zoe.keyboard.press('Enter')
+  await enter(zoe, 'Zoe')
   const zoesIdentity = await identityOf(zoe)
   await post(ann, 'Call 555 0100 #oldtag')
   await post(ann, 'A mistake')
@@ -165,7 +177,8 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   await zoe.goto(`${origin}/#by=${encodeURIComponent(zoesIdentity)}`)
   await shows(zoe, 'Zoe I will come ♥ 1')
   await Promise.all([ann.waitForEvent('load'), ann.getByRole('link', { name: 'Start a new one' }).click()])
-  await holds(ann, `document.body.dataset.state === 'open'`)
+  await says(ann, 'New here, or already a member?')
+  t.equal(await zoe.locator('#people li', { hasText: identity.slice(0, 7) }).count(), 0, 'the deleted account has left the list')
   t.notEqual(await identityOf(ann), identity)
 })
 

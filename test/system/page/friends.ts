@@ -37,8 +37,22 @@ export async function visit(t: Test, url: string): Promise<Page> {
   return page
 }
 
-/** Opens an invitation, and enters a name. */
+/** Tells a page that has opened an invitation that its user is new. */
+export async function enter(page: Page, name: string): Promise<void> {
+  await page.getByLabel('What should the members call you?').fill(name)
+  await press(page, 'Join the club')
+  await says(page, 'Up to date')
+}
+
+/** Opens an invitation, and joins. */
 export async function join(t: Test, url: string, name: string): Promise<Page> {
+  const page = await visit(t, url)
+  await enter(page, name)
+  return page
+}
+
+/** Opens an invitation with the page of 0.8.0 or 0.9.0, which joins without asking, and enters a name. */
+export async function joinUnasked(t: Test, url: string, name: string): Promise<Page> {
   const page = await visit(t, url)
   await says(page, 'Up to date')
   await page.getByLabel('Your name').fill(name)
@@ -75,10 +89,12 @@ export async function landscape(page: Page, hue: number, width = 1200, height = 
   return { name: `${hue}.jpg`, mimeType: 'image/jpeg', buffer: Buffer.from(url.split(',')[1] ?? '', 'base64') }
 }
 
-/** Waits until the page shows this many photos of posts, and lacks none. */
-export function showsPhotos(page: Page, count: number): Promise<void> {
-  const loaded = `[...document.querySelectorAll('.photo img')].filter((image) => image.naturalWidth > 0).length`
-  return holds(page, `${loaded} === ${count} && document.querySelectorAll('.photo').length === ${count}`)
+/** Scrolls until the page shows this many photos of posts, and lacks none. */
+export async function showsPhotos(page: Page, count: number): Promise<void> {
+  const frames = `[...document.querySelectorAll('.photo')]`
+  const lacking = `${frames}.find((frame) => !(frame.querySelector('img')?.naturalWidth > 0))`
+  await holds(page, `(${lacking}?.scrollIntoView(), ${frames}.length === ${count} && !${lacking})`)
+  await page.evaluate('scrollTo(0, 0)')
 }
 
 /** Runs a command of club/operator.js, and resolves with its output. */
