@@ -125,7 +125,7 @@ export class ClubPhotos {
   }
 
   async #sweep(): Promise<void> {
-    if (this.#account.session === null || this.#account.isLeaving) return
+    if (this.#account.session === null || this.#account.isLeaving || !this.#membership.isChosen) return
     await this.#kept.sweep((by, id) => this.#isGone(by, id))
     this.#loads.sweep((by, id) => this.#isGone(by, id))
     this.#onChange()
