@@ -1,6 +1,8 @@
 /**
  * Makes the elements of posts and people. A view serves one drawing; `read` is that of `live`.
  */
+/** @import { Club } from 'pull-gossip/club' */
+/** @import { App } from './app.js' */
 import { element } from './dom.js'
 import { partsOf } from './text.js'
 
@@ -29,7 +31,7 @@ export class View {
   /**
    * `actions` has what the buttons do. The demo has no `club`.
    *
-   * @param {{ app: import('./app.js').App, club: import('pull-gossip/club').Club | null } & Record<string, any>} parts
+   * @param {{ app: App, club: Club | null, graph: unknown, read: Function, actions: any, news: any }} parts
    */
   constructor({ app, graph, read, actions, news, club }) {
     this.app = app

@@ -174,7 +174,8 @@ export class Club {
   #summary(): Summary {
     const { tab, session, isDeleted, isLeaving } = this.account
     if (isDeleted) return waiting('deleted')
-    if (session !== null && isLeaving) return waiting('deleting')
+    // A deletion cannot end while the pub refuses the login, so the user must see that refusal.
+    if (session !== null && isLeaving && this.membership.refusal === null) return waiting('deleting')
     if (session !== null && !this.membership.isChosen) return waiting('new')
     return clubSummaryOf(tab.status.value, session !== null, this.membership, this.photos.uploads)
   }

@@ -2,8 +2,8 @@
  * Knows the origins at which members open the page. They come from the pub's settings, because a
  * request's `Host` header is whatever its sender likes.
  */
-import { wrongOption } from '../../base/errors.js'
-import { printable, warn } from '../../base/warn.js'
+import { printable, wrongOption } from '../../base/errors.js'
+import { warn } from '../../base/warn.js'
 import { Refusal } from '../shared/refusal.js'
 
 /** Anybody can send a wrong origin, so the log gets at most one line in this time. */
