@@ -63,7 +63,7 @@ function feed(t: Test, download: () => Promise<Blob>) {
 test('downloads only the photos near the screen, and skips those that were scrolled past on a slow line', async (t) => {
   const pass = virtualTime(t)
   await pass(0)
-  const { asked, images, scrollTo } = feed(t, () => new Promise((done) => setTimeout(() => done(new Blob()), 10_000)))
+  const { asked, images, scrollTo } = feed(t, () => new Promise((done) => setTimeout(() => done(new Blob([])), 10_000)))
   for (const first of [0, 10, 20, 30]) {
     scrollTo(first)
     await pass(100)
@@ -111,7 +111,7 @@ test('backs off when uploads are refused, also through reconnects and posts, unt
       atPub.push(new URLSearchParams(path).get('id') ?? '')
     }
   } as unknown as Login
-  const uploads = new PhotoUploads(account, login, { get: async () => new Blob() } as unknown as PhotoCache, () => {})
+  const uploads = new PhotoUploads(account, login, { get: async () => new Blob([]) } as unknown as PhotoCache, () => {})
   uploads.open(session)
   for (let minute = 0; minute < 60; minute += 1) {
     onConnect()

@@ -206,7 +206,7 @@ function checkPageRooms(project, namesInNode) {
 
 /** Compiles a page in the project, with the names of a browser and none of Node. */
 function checkPageTypes(project) {
-  const entries = ['', '/browser', '/kinds', '/codec', '/level', '/sim', '/react', '/rooms', '/private']
+  const entries = ['', '/browser', '/kinds', '/codec', '/level', '/sim', '/react', '/rooms', '/private', '/club']
   const ports = `import { createTab, joinTab } from 'pull-gossip/browser'
     joinTab(createTab(() => new SharedWorker('worker.js').port).store, new MessageChannel().port1)
     import { query } from 'pull-gossip/browser'

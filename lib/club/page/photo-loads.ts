@@ -13,8 +13,8 @@ const [pauseMsMin, pauseMsMax] = [500, 300_000]
 /** More would share a slow line until all of them time out, and would keep coming after the user has scrolled on. */
 const downloadsMax = 2
 
-/** An image is near within three quarters of the screen's height, also inside an element that scrolls. */
-const margin = '75% 0px'
+/** How far off the screen an image is near. The second also applies inside elements that scroll, and adds to the first. */
+const margins = { rootMargin: '50% 0px', scrollMargin: '25% 0px' }
 
 type Load = {
   readonly by: string
@@ -104,7 +104,7 @@ export class PhotoLoads {
         else this.#near.delete(target)
       }
       this.#advance()
-    }, { rootMargin: margin, scrollMargin: margin })
+    }, margins)
     this.#observer.observe(image)
   }
 

@@ -4,6 +4,7 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import type { OwnBytes } from '../../base/base64.js'
 import { warn } from '../../base/warn.js'
 import type { Identity } from '../../signed/index.js'
 import { isCode, Refusal } from '../shared/refusal.js'
@@ -75,7 +76,7 @@ function log(error: unknown): void {
 }
 
 /** Resolves with a request's body. Refuses it as soon as it has more than `bytesMax`. */
-export function readBody(request: IncomingMessage, bytesMax: number): Promise<Buffer<ArrayBuffer>> {
+export function readBody(request: IncomingMessage, bytesMax: number): Promise<Buffer & OwnBytes> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = []
     let size = 0

@@ -5,6 +5,7 @@ import { randomUUID } from 'node:crypto'
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
 import { open, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import type { OwnBytes } from '../../base/base64.js'
 import { identityOf, type Identity } from '../../signed/index.js'
 import { isPhotoId } from '../shared/photo-rows.js'
 
@@ -34,7 +35,7 @@ export class PhotoFiles {
   }
 
   /** Resolves with a photo's bytes, or with null. */
-  async read(owner: string, id: string): Promise<Buffer<ArrayBuffer> | null> {
+  async read(owner: string, id: string): Promise<(Buffer & OwnBytes) | null> {
     try {
       return await readFile(this.#pathOf(owner, id))
     } catch (error) {

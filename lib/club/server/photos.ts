@@ -7,6 +7,7 @@
  * 3. A deleted photo cannot be uploaded again, for example by a device that was offline.
  */
 import type { IncomingMessage } from 'node:http'
+import type { OwnBytes } from '../../base/base64.js'
 import { isIdentity, type Identity } from '../../signed/index.js'
 import { hashOf, isPhotoId, photoBytesMax, type PhotoRows } from '../shared/photo-rows.js'
 import { Refusal, statuses } from '../shared/refusal.js'
@@ -89,7 +90,7 @@ export class Photos {
     }
   }
 
-  async #store(owner: Identity, id: string, hash: unknown, bytes: Buffer<ArrayBuffer>): Promise<void> {
+  async #store(owner: Identity, id: string, hash: unknown, bytes: Buffer & OwnBytes): Promise<void> {
     if (await hashOf(bytes) !== hash) throw new Refusal(400, 'The photo does not match its hash, so it was not stored.')
     if (bytes.toString('hex', 0, 3) !== 'ffd8ff') throw new Refusal(415, 'The pub takes only JPEG photos.')
     const isStored = await this.files.put(owner, id, bytes, () => {

@@ -7,6 +7,7 @@
  * Only a tombstone deletes a photo. A missing row never does, because a restored pub is missing
  * rows too. A tombstone replaces a larger value, so it can be written when the store is full.
  */
+import type { OwnBytes } from '../../base/base64.js'
 import { isObject } from '../../base/json.js'
 import { register } from '../../host/store/handles/index.js'
 import type { BasicStore } from '../../node/browser/index.js'
@@ -34,7 +35,7 @@ export function isPhoto(photo: unknown): photo is Photo {
 
 export const hexOf = (bytes: Uint8Array): string => Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('')
 
-export async function hashOf(bytes: ArrayBuffer | Uint8Array<ArrayBuffer>): Promise<string> {
+export async function hashOf(bytes: ArrayBuffer | OwnBytes): Promise<string> {
   return hexOf(new Uint8Array(await crypto.subtle.digest('SHA-256', bytes)))
 }
 
