@@ -25,7 +25,7 @@ const [port = '8080', address = '127.0.0.1'] = positionals
 
 /** @param {'members-max' | 'quota-mb'} flag */
 function numberOf(flag) {
-  if (/^[1-9]\d*$/.test(values[flag])) return Number(values[flag])
+  if (/^[1-9]\d*$/.test(String(values[flag]))) return Number(values[flag])
   throw new Error(`--${flag} must be a whole number above 0, not ${JSON.stringify(values[flag])}.`)
 }
 
@@ -35,8 +35,8 @@ async function startClub() {
     net,
     port: Number(port),
     address,
-    origin: values.origin,
-    folder: values.data,
+    origin: values.origin?.toString(),
+    folder: String(values.data),
     membersMax,
     quotaBytes: numberOf('quota-mb') * 1e6,
     publicRoutes: await pageRoutes({ FIRST_FRIEND: 'null', MEMBERS_MAX: String(membersMax) })

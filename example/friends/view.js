@@ -31,7 +31,7 @@ export class View {
   /**
    * `actions` has what the buttons do. The demo has no `club`.
    *
-   * @param {{ app: App, club: Club | null, graph: unknown, read: Function, actions: any, news: any }} parts
+   * @param {{ app: App, club?: Club, graph: unknown, read: Function, actions: any, news: any }} parts
    */
   constructor({ app, graph, read, actions, news, club }) {
     this.app = app
@@ -192,7 +192,7 @@ export class View {
 
   #relationOf(identity, distance) {
     if (this.club?.roleOf(identity) === 'removed') return 'removed from the club'
-    return this.club !== null && distance === 2 ? 'member' : relations.get(distance)
+    return this.club !== undefined && distance === 2 ? 'member' : relations.get(distance)
   }
 
   #author(identity) {
