@@ -125,7 +125,13 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
   const { store } = node
   // Pages come and go, and removed members keep dialling. The operator needs no warning of that.
   node.on('disconnect', () => {})
-  node.on('refused', (_, __, error) => error !== undefined && error.code !== 'ERR_RIGHT' && warn(error.message))
+  // Strangers can cause the other refusals at will, so each code is reported once.
+  const quietCodes = new Set<unknown>(['ERR_RIGHT'])
+  node.on('refused', (_, __, error) => {
+    if (error === undefined || quietCodes.has(error.code)) return
+    quietCodes.add(error.code)
+    warn(`The club's pub has refused a connection: ${error.message} (This is shown once.)`)
+  })
   const members = new Members({ store, graph, keys, net, firstInvitation, membersMax })
   const gate = new Gate(members, origins, () => store.reauthorize())
   const invitationLink = (): string => `${origins.main}/#invitation=${members.invitation}`
