@@ -4,6 +4,7 @@
  * A process that ends during an image leaves `partName`. The image may have caused that, or a kill
  * may just have come at that moment. So the next process writes no image, and the one after it
  * tries again. If that one ends during its image too, no more are tried. Two empty files hold this state.
+ * An orderly exit does not count, because draft.ts then removes `partName`.
  */
 import type { Disk } from '../file/disk.js'
 import { partName } from './image-file.js'
@@ -14,7 +15,8 @@ export const crashedName = 'journal.image.crashed'
 /** That has happened twice. Only the operator removes this file. */
 export const offName = 'journal.image.off'
 
-export const whyOff = `two processes have ended while they wrote an image. Add memory, and delete the file ${offName}`
+export const whyOff = 'two processes have ended while they wrote an image. If they ran out of memory, add some. ' +
+  `If a signal such as Ctrl-C ended them, call close() on that signal. Then delete the file ${offName}`
 
 /**
  * Notes a crash of the last process, and removes its unfinished image. Returns why this process must

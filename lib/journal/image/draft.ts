@@ -22,6 +22,24 @@ export type DraftOptions = {
   onEnd(outcome: Tie | Error): void
 }
 
+/** The unfinished drafts of all journals. They share one listener for `exit`. */
+const unfinished = /* @__PURE__ */ new Map<Draft, Disk>()
+
+/** An orderly exit must not look like a crash. A process that runs out of memory calls no listener. */
+function removeUnfinished(): void {
+  for (const disk of unfinished.values()) removeQuietly(disk, partName)
+}
+
+function watchExit(draft: Draft, disk: Disk): void {
+  if (unfinished.size === 0) process.on('exit', removeUnfinished)
+  unfinished.set(draft, disk)
+}
+
+function unwatchExit(draft: Draft): void {
+  unfinished.delete(draft)
+  if (unfinished.size === 0) process.off('exit', removeUnfinished)
+}
+
 export class Draft implements ImageDraft {
   readonly key = newKey()
   /** Why the draft was given up; null until then. */
@@ -40,6 +58,7 @@ export class Draft implements ImageDraft {
       this.drop()
       throw error
     }
+    watchExit(this, disk)
   }
 
   get isCurrent(): boolean {
@@ -48,14 +67,15 @@ export class Draft implements ImageDraft {
 
   write(position: Position, crc: number): void {
     const tie = { ...this.options.fingerprint, position, crc }
-    this.writing = this.#writeFile(tie).then(() => this.options.onEnd(tie), (error: unknown) => {
+    this.writing = this.#writeFile(tie).then(() => this.#end(tie), (error: unknown) => {
       removeQuietly(this.disk, partName)
-      this.options.onEnd(error instanceof Error ? error : new Error(String(error)))
+      this.#end(error instanceof Error ? error : new Error(String(error)))
     })
   }
 
   /** Removes the file of a draft that is never written. */
   drop(): void {
+    unwatchExit(this)
     try {
       this.#file.close()
     } catch {
@@ -67,6 +87,11 @@ export class Draft implements ImageDraft {
   /** Ends the work at its next pause. */
   giveUp(reason: string): void {
     this.#whyGivenUp = reason
+  }
+
+  #end(outcome: Tie | Error): void {
+    unwatchExit(this)
+    this.options.onEnd(outcome)
   }
 
   async #writeFile(tie: Tie): Promise<void> {

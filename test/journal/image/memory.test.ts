@@ -83,7 +83,7 @@ test('a host that crashes in every image does so twice, and then warns at each s
   const [crashes, warnings]: [boolean[], string[]] = [[], []]
   for (let i = 0; i < 6; i += 1) crashes.push(await runOnce(machine, true, { onOff: (reason) => warnings.push(reason) }))
   t.deepEqual([crashes, warnings.length], [[true, false, true, false, false, false], 3])
-  t.match(String(warnings[0]), /delete the file journal\.image\.off/)
+  t.match(String(warnings[0]), /memory.*signal.*close\(\).*delete the file journal\.image\.off/)
   machine.disk.remove('journal.image.off')
   await runOnce(machine, false)
   t.deepEqual(filesOf(machine), [imageName])
