@@ -7,10 +7,8 @@ import { isReserved } from './format.js'
 import { checkSchema, ownField, validate, type StandardSchema, type Validated } from './schema.js'
 import type { FieldOf } from './view.js'
 
-const fieldsRule: Rule = [
-  "an array of field names, such as ['parent']",
-  (value) => Array.isArray(value) && [...value as unknown[]].every((field) => typeof field === 'string')
-]
+const fieldsRule: Rule = ["an array of field names, such as ['parent']", Array.isArray]
+const fieldRule: Rule = ["a field name, such as 'parent'", (value) => typeof value === 'string']
 
 const fieldsBySchema = /* @__PURE__ */ new WeakMap<StandardSchema, readonly string[]>()
 
@@ -21,7 +19,8 @@ const fieldsBySchema = /* @__PURE__ */ new WeakMap<StandardSchema, readonly stri
  *
  * The new schema rejects a row if `schema` changes or adds a string in one of these fields. So do not
  * name a field that is trimmed, renamed or computed, or whose default is a string. Call `asStored` once,
- * outside your components.
+ * outside your components. The result is only for `records`: it has none of your library's methods, such
+ * as `parse` or `extend`, so keep your schema under its own name.
  *
  * @throws GossipError `ERR_OPTION` if an argument is not valid.
  * @example
@@ -30,9 +29,10 @@ const fieldsBySchema = /* @__PURE__ */ new WeakMap<StandardSchema, readonly stri
  * import { asStored, records } from 'pull-gossip/records'
  * import { z } from 'zod'
  *
- * const Post = asStored(z.object({ text: z.string().trim(), parent: z.string().optional() }), ['parent'])
+ * const Post = z.object({ text: z.string().trim(), parent: z.string().optional() })
+ * const StoredPost = asStored(Post, ['parent'])
  * const store = createStore({ host: 'alpha' })
- * const posts = records(store, 'post/', Post)
+ * const posts = records(store, 'post/', StoredPost)
  * const id = posts.insert({ text: 'Lunch?' })
  * posts.insert({ text: 'Yes', parent: id })
  * console.log(await posts.where('parent', id).count.ready()) // prints: 1
@@ -48,6 +48,7 @@ export function asStored<Input, Output>(
   checkSchema(schema)
   check('the fields of asStored', fieldsRule, fields)
   const names: readonly string[] = [...fields]
+  for (const name of names) check('each field of asStored', fieldRule, name)
   const reserved = names.find(isReserved)
   if (reserved !== undefined)
     throw misuse(`asStored cannot name ${shown(reserved)}, because no row stores that field: leave it out`)

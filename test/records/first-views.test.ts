@@ -217,5 +217,6 @@ test('types the fields of asStored by the schema, and throws for arguments that 
   ]
   for (const [i, [schema, fields]] of wrong.entries())
     refuses(t, () => asStored(schema as never, fields as never), 'ERR_OPTION', `call ${i}`)
+  t.throws(() => asStored(Post, ['parent', 1] as never), /not 1;/, 'names the wrong field')
   t.end()
 })
