@@ -1,13 +1,15 @@
 /**
  * Opens the journal in a folder, and takes its lock.
  */
-import { resolve } from 'node:path'
+import { existsSync, lstatSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import { GossipError, isGossipError, shown, wrongOption } from '../base/errors.js'
 import type { Durable, Journal } from '../protocol/persistence/journal.js'
 import { withLimits } from '../base/limits.js'
 import type { GivenLimits } from '../base/limits.js'
 import { checkKeys } from '../base/option-rules.js'
 import { realTime } from '../base/time.js'
+import { journalName } from './file/disk.js'
 import { FileJournal } from './file/file.js'
 import { Folder, makeFolder } from './file/folder.js'
 import { Lock } from './file/lock.js'
@@ -126,6 +128,7 @@ function* open(given: string, options: JournalOptions, modelFolder?: string): Ge
     makeFolder(folder)
     const lock = yield* Lock.take(folder, waitMs)
     try {
+      warnOfDanglingLink(join(folder, journalName))
       const disk = new Folder(folder, modelFolder)
       const images = new ImageKeeper(disk, {
         isOn: image,
@@ -152,4 +155,13 @@ function* open(given: string, options: JournalOptions, modelFolder?: string): Ge
     const text = `the journal in ${folder} cannot be opened: ${message}; nothing was changed.${remedyOf(message)}`
     throw new GossipError('ERR_DISK', text, { cause })
   }
+}
+
+function warnOfDanglingLink(path: string): void {
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() !== true || existsSync(path)) return
+  const advice = 'If a volume is not mounted, stop the host, mount it, and restore the link'
+  process.emitWarning(
+    `${path} is a symbolic link that leads to no file, so an empty journal replaces it. ${advice}.`,
+    'PullGossipWarning'
+  )
 }

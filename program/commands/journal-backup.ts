@@ -8,6 +8,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from
 import { open, writeFile } from 'node:fs/promises'
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { admissionFileName } from '../../lib/admission/file.js'
+import { adopt, handOverFolder } from '../../lib/journal/file/access.js'
 import { Folder, makeFolder } from '../../lib/journal/file/folder.js'
 import { retryHeld } from '../../lib/journal/file/held.js'
 import { exits, Failure, messageOf } from '../common/failure.js'
@@ -28,7 +29,7 @@ export async function backUpJournal(folder: string, { to }: { to: string }): Pro
   const part = `${resolve(to)}.${Math.random().toString(36).slice(2, 8)}.part`
   try {
     makeFolder(dirname(part))
-    mkdirSync(part, { mode: statSync(folder).mode | 0o700 })
+    createFolder(part, statSync(folder).mode | 0o700)
     // The catalog of `createGroups` comes first, because it must never be ahead of the rooms.
     if (existsSync(join(folder, 'groups', 'journal'))) await copyCatalog(join(folder, 'groups'), join(part, 'groups'))
     if (existsSync(join(folder, 'rooms'))) await copyRooms(folder, part)
@@ -49,15 +50,20 @@ function isInside(folder: string, path: string): boolean {
   return !isAbsolute(way) && way.split(sep)[0] !== '..'
 }
 
+function createFolder(path: string, mode: number): void {
+  mkdirSync(path, { mode })
+  handOverFolder(path)
+}
+
 async function copyCatalog(from: string, to: string): Promise<void> {
-  mkdirSync(to, { mode: 0o700 })
+  createFolder(to, 0o700)
   await copyFile(from, to, 'journal')
   await new Folder(to).sync()
 }
 
 async function copyRooms(folder: string, target: string): Promise<void> {
   const [from, to] = [join(folder, 'rooms'), join(target, 'rooms')]
-  mkdirSync(to, { mode: statSync(from).mode | 0o700 })
+  createFolder(to, statSync(from).mode | 0o700)
   const copied = new Map<string, bigint>()
   // The first listing alone proves nothing: it can miss a file that is renamed while it is read.
   await updateCopies(from, to, copied)
@@ -95,7 +101,16 @@ async function copyFile(from: string, to: string, name: string): Promise<void> {
   try {
     const { size, mode } = await file.stat()
     const content = size === 0 ? '' : file.createReadStream({ end: size - 1 })
-    await writeFile(join(to, name), content, { mode: mode | 0o600, flush: true })
+    // The folder may belong to another user by now, so root must not write through an existing name.
+    new Folder(to).remove(name)
+    const copy = await retryHeld(() => open(join(to, name), 'wx', mode | 0o600))
+    try {
+      adopt(copy.fd, to)
+      await writeFile(copy, content)
+      await copy.sync()
+    } finally {
+      await copy.close()
+    }
   } finally {
     await file.close()
   }

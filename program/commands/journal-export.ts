@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { isGossipError } from '../../lib/base/errors.js'
-import { createLike } from '../../lib/journal/file/access.js'
+import { accessOf, createLike } from '../../lib/journal/file/access.js'
 import { check } from '../../lib/journal/index.js'
 import { retryHeld } from '../../lib/journal/file/held.js'
 import { Snapshot } from '../../lib/journal/file/snapshot.js'
@@ -46,7 +46,7 @@ export async function exportJournal(folder: string, flags: ExportFlags): Promise
     const onProgress = ({ changes }: { changes: number }): void => terminal.progress(`${figure(changes)} changes`)
     const { changes } = output === undefined
       ? await store.exportTo(keptOpen(process.stdout), { onProgress })
-      : await toFile(store, output, onProgress)
+      : await toFile(store, output, newFileMode(folder), onProgress)
     if (output !== undefined) terminal.note(`${figure(changes)} changes`)
   } finally {
     terminal.clear()
@@ -67,6 +67,11 @@ function snapshotOf(folder: string): Snapshot {
         'Or run a second host with a journal until it is coherent with this one, then stop it and export its journal.'
     )
   }
+}
+
+/** A new file may have another group than the journal. So it is private unless everybody may read the journal. */
+function newFileMode(folder: string): number {
+  return (statSync(join(folder, 'journal')).mode & 0o004) === 0 ? 0o600 : 0o666
 }
 
 type Sink = { write(text: string, cb: (error?: Error | null) => void): unknown; end(cb: () => void): unknown }
@@ -92,10 +97,12 @@ type OnProgress = (exported: { changes: number }) => void
 /**
  * Exports to a path. A regular file is replaced atomically; a device or pipe is written directly.
  */
-async function toFile(store: Store, path: string, onProgress: OnProgress): Promise<{ changes: number }> {
+async function toFile(store: Store, path: string, newMode: number, onProgress: OnProgress): Promise<{ changes: number }> {
   try {
     const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() ?? true
-    return await (isFile ? replace(store, followLinks(path), onProgress) : write(store, createWriteStream(path), onProgress))
+    return await (isFile
+      ? replace(store, followLinks(path), newMode, onProgress)
+      : write(store, createWriteStream(path), onProgress))
   } catch (error) {
     throw new Failure(`cannot write ${path}: ${messageOf(error)}.`)
   }
@@ -108,11 +115,11 @@ function followLinks(path: string): string {
 }
 
 /** Writes a temporary file, flushes it to the disk, and then renames it to `path`, whose owner and mode stay. */
-async function replace(store: Store, path: string, onProgress: OnProgress): Promise<{ changes: number }> {
+async function replace(store: Store, path: string, newMode: number, onProgress: OnProgress): Promise<{ changes: number }> {
   const part = `${path}.part`
   try {
     rmSync(part, { force: true })
-    const file = createWriteStream('', { fd: createLike(part, path), flush: true })
+    const file = createWriteStream('', { fd: createLike(part, accessOf(path), newMode), flush: true })
     const exported = await write(store, file, onProgress)
     // The stream syncs the file before it closes it.
     if (!file.closed) await once(file, 'close')

@@ -9,8 +9,11 @@ import test from 'tape'
 import { createStore, type Store } from '../../index.js'
 import { openJournal, renew } from '../../lib/journal/index.js'
 import { createRooms } from '../../lib/rooms/index.js'
+import { backUpJournal } from '../../program/commands/journal-backup.js'
+import { exportJournal } from '../../program/commands/journal-export.js'
 import { lack } from '../support/lack.js'
 import { notOnWindows } from '../support/platform.js'
+import { warningsOf } from '../support/process-warnings.js'
 import { folder, root } from './journal-files.js'
 
 // The sources get images only with the hash that the build gives them.
@@ -77,6 +80,34 @@ test("a compacted journal and its image have the journal's mode, and are private
   t.deepEqual([...created], ['journal.new 600', 'journal.image.part 600'])
 })
 
+test('a journal that is deleted while its host runs comes back with its last mode, also in its image', hasModes, async (t) => {
+  const path = await journalWith(0o644)
+  await withStore(path, async (store) => {
+    fs.chmodSync(join(path, 'journal'), 0o600)
+    fs.rmSync(join(path, 'journal'))
+    await store.compact()
+    for (let i = 0; i < 500; i += 1) store.counter(`n${i}`).increment()
+  })
+  t.deepEqual([modeOf(path, 'journal'), modeOf(path, 'journal.image')], ['600', '600'])
+})
+
+test("an image gets the journal's new mode when a host starts from it", hasModes, async (t) => {
+  const path = await journalWith(0o644)
+  await rewrite(path)
+  fs.chmodSync(join(path, 'journal'), 0o600)
+  await withStore(path, () => t.equal(modeOf(path, 'journal.image'), '600'))
+})
+
+test('a new export is private unless everybody may read the journal', hasModes, async (t) => {
+  const usual = join(folder(), 'usual')
+  fs.writeFileSync(usual, '')
+  for (const [mode, expected] of [[0o600, '600'], [0o640, '600'], [0o644, modeOf(usual)]] as const) {
+    const output = join(folder(), 'export')
+    await exportJournal(await journalWith(mode), { output })
+    t.equal(modeOf(output), expected)
+  }
+})
+
 test("a room's file keeps its mode when it is compacted", hasModes, async (t) => {
   const path = folder()
   const rooms = await createRooms({ host: 'alpha', journal: path })
@@ -88,6 +119,10 @@ test("a room's file keeps its mode when it is compacted", hasModes, async (t) =>
   const { ino } = fs.statSync(file)
   await lunch.compact()
   t.deepEqual([fs.statSync(file).ino !== ino, modeOf(file)], [true, '640'])
+  rooms.on('error', () => {})
+  fs.rmSync(file)
+  await lunch.compact()
+  t.equal(modeOf(file), '640', 'also after it was deleted')
   await rooms.close()
 })
 
@@ -135,3 +170,32 @@ test("root gives what it creates in a user's folder to that user, unless everybo
     })
   }
 })
+
+test("root gives a whole backup in a user's folder to that user", asRoot, async (t) => {
+  const [path, home] = [folder(), folder()]
+  const rooms = await createRooms({ host: 'alpha', journal: path })
+  const lunch = await rooms.open('lunch')
+  lunch.counter('votes').increment()
+  await rooms.close()
+  fs.cpSync(await journalWith(0o600), join(path, 'groups'), { recursive: true })
+  fs.chownSync(home, service, service)
+  await backUpJournal(path, { to: join(home, 'copy') })
+  const names = ['', 'journal', 'groups', 'groups/journal', 'rooms', 'rooms/room-lunch.journal']
+  t.deepEqual(names.map((name) => fs.statSync(join(home, 'copy', name)).uid), names.map(() => service))
+})
+
+test(
+  'a journal that is a dangling link causes one warning, and a sound link none',
+  notOnWindows('restricts links'),
+  async (t) => {
+    const [warnings, volume, path] = [warningsOf(t), await journalWith(0o600), folder()]
+    fs.symlinkSync(join(volume, 'journal'), join(path, 'journal'))
+    await withStore(path)
+    t.deepEqual(warnings, [])
+    fs.rmSync(join(path, 'journal'))
+    fs.symlinkSync(join(volume, 'unmounted'), join(path, 'journal'))
+    await withStore(path)
+    await withStore(path)
+    t.deepEqual(warnings.map((text) => text.includes('symbolic link')), [true])
+  }
+)

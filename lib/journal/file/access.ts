@@ -8,20 +8,27 @@
 import { closeSync, constants, fchmodSync, fchownSync, fstatSync, openSync, statSync, type Stats } from 'node:fs'
 import { dirname } from 'node:path'
 
+export type Access = Pick<Stats, 'uid' | 'gid' | 'mode'>
+
 const [ownerBits, groupBits, otherBits, otherWriteBit] = [0o700, 0o070, 0o007, 0o002]
 
 /** Leaves the owner, or the group, as it is. */
 const unchanged = -1
 
+/** Returns undefined if there is no such file. */
+export function accessOf(path: string): Access | undefined {
+  return statSync(path, { throwIfNoEntry: false })
+}
+
 /**
  * Creates a file, and returns its descriptor for writing. At no moment can more users open it than
- * the file `model`. Without such a file, it gets the usual mode, and `adopt` chooses its owner.
+ * `model` allows. Without a model, it gets `mode` less the umask, and `adopt` chooses its owner.
  *
  * @throws the system's error; `EEXIST` if the name is taken, so root never follows a planted link.
  */
-export function createLike(path: string, model: string | undefined): number {
-  const access = model === undefined || process.platform === 'win32' ? undefined : statSync(model, { throwIfNoEntry: false })
-  const fd = openSync(path, 'wx', access === undefined ? 0o666 : 0o600)
+export function createLike(path: string, model: Access | undefined, mode = 0o666): number {
+  const access = process.platform === 'win32' ? undefined : model
+  const fd = openSync(path, 'wx', access === undefined ? mode : 0o600)
   if (access === undefined) adopt(fd, dirname(path))
   else grant(fd, access)
   return fd
@@ -41,12 +48,20 @@ export function adopt(fd: number, folder: string): void {
 
 /** Gives a folder that this process has just created the owner and mode of `model`, or else adopts it. */
 export function handOverFolder(path: string, model?: string): void {
+  change(path, constants.O_DIRECTORY, (fd) => (model === undefined ? adopt(fd, dirname(path)) : grant(fd, statSync(model))))
+}
+
+/** Gives an existing file the owner and mode of the file `model`. */
+export function makeLike(path: string, model: string): void {
+  change(path, 0, (fd) => grant(fd, statSync(model)))
+}
+
+function change(path: string, flags: number, step: (fd: number) => void): void {
   if (process.platform === 'win32') return
   attempt(() => {
-    const fd = openSync(path, constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW)
+    const fd = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | flags)
     try {
-      if (model === undefined) adopt(fd, dirname(path))
-      else grant(fd, statSync(model))
+      step(fd)
     } finally {
       closeSync(fd)
     }
@@ -54,7 +69,7 @@ export function handOverFolder(path: string, model?: string): void {
 }
 
 /** The owner comes last, because a process that has given a file away may no longer change it. */
-function grant(fd: number, { uid, gid, mode }: Stats): void {
+function grant(fd: number, { uid, gid, mode }: Access): void {
   const now = fstatSync(fd)
   const hasGroup = now.gid === gid || attempt(() => fchownSync(fd, unchanged, gid))
   // The members of another group get no more than they had as others.

@@ -16,6 +16,8 @@ export interface Disk {
    * mode of the file `like`, if there is one.
    */
   open(name: string, fresh: boolean, like?: string): DiskFile
+  /** Gives an existing file the owner and mode of the file `like`, as far as it can. It never throws. */
+  makeLike?(name: string, like: string): void
   /** Renames a file, replacing `to`, on which no operation may be running. */
   rename(from: string, to: string): void
   /** Makes a hard link, replacing `to`. */

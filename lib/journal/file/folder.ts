@@ -26,7 +26,7 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { createLike, handOverFolder } from './access.js'
+import { accessOf, createLike, handOverFolder, makeLike, type Access } from './access.js'
 import { FileReplaced, type Disk, type DiskFile, type DiskReader } from './disk.js'
 import { retryHeldSync } from './held.js'
 import { birthOf, type Times } from './identity.js'
@@ -109,7 +109,8 @@ export class Folder implements Disk {
   }
 
   open(name: string, fresh: boolean, like?: string): DiskFile {
-    const model = like && join(this.modelFolder, like)
+    // If that file was deleted, this process still knows its owner and mode.
+    const model = like === undefined ? undefined : accessOf(join(this.modelFolder, like)) ?? this.files.get(like)?.access
     const fd = retryHeldSync(() => (fresh ? createLike(this.in(name), model) : openSync(this.in(name), 'r+')))
     try {
       // A new file is unchanged, so its birth time is right even if it is really the change time.
@@ -123,6 +124,10 @@ export class Folder implements Disk {
       closeSync(fd)
       throw error
     }
+  }
+
+  makeLike(name: string, like: string): void {
+    makeLike(this.in(name), this.in(like))
   }
 
   /** The folder's times; null if the folder cannot be opened. */
@@ -199,15 +204,21 @@ class FolderFile implements DiskFile {
   readonly identity: string
   /** Whether the file system counts hard links. Some always report zero. */
   private readonly countsNames: boolean
+  private readonly accessAtOpen: Access
   /** The descriptor; or how the file was left when it was released; or null after `close`. */
   private handle: number | { path: string; state: string } | null
 
   constructor(fd: number, birth: bigint) {
-    const { dev, ino, nlink } = fstatSync(fd, { bigint: true })
+    const { dev, ino, nlink, uid, gid, mode } = fstatSync(fd, { bigint: true })
     // The inode number is not enough: the system reuses it after a file is removed.
     this.identity = `${dev}:${ino}:${birth}`
     this.countsNames = nlink > 0n
+    this.accessAtOpen = { uid: Number(uid), gid: Number(gid), mode: Number(mode) }
     this.handle = fd
+  }
+
+  get access(): Access {
+    return typeof this.handle === 'number' ? fstatSync(this.handle) : this.accessAtOpen
   }
 
   /** Closes the descriptor. The next operation opens the file at `path` again. */

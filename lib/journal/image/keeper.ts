@@ -20,7 +20,7 @@ import type { Sorter } from '../../protocol/persistence/sorter.js'
 import type { JournalWriter } from '../../protocol/persistence/writer.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Appender } from '../file/appender.js'
-import type { Disk } from '../file/disk.js'
+import { journalName, type Disk } from '../file/disk.js'
 import type { ImageDraft, Images, Tail } from '../file/images.js'
 import { watched } from '../file/reading.js'
 import type { Bytes } from '../file/records.js'
@@ -107,6 +107,8 @@ export class ImageKeeper implements Images {
     const { tie, tie: { position }, content } = image
     const eachLater = this.#fill(host.replica, content, each)
     this.#tie = tie
+    // The operator may have changed the journal's mode since the image was written.
+    this.disk.makeLike?.(imageName, journalName)
     this.#trace('starts from an image', { cells: host.replica.log.size, tailBytes: journal.size - position.wholeBytes })
     return { position, each: eachLater }
   }
