@@ -90,6 +90,6 @@ async function request(url: string, options: RequestInit): Promise<Response> {
   if (response.ok) return response
   const code = response.headers.get('club-refusal')
   // A proxy's error page is no sentence for a user.
-  if (code === null) throw new Error(`The pub's server answered with the HTTP status ${response.status}.`)
+  if (code === null) throw new Error(`The club cannot be reached (HTTP status ${response.status}). Try again later.`)
   throw new Refusal(response.status, await response.text(), isCode(code) ? code : undefined)
 }

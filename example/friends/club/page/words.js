@@ -6,7 +6,7 @@
 const sentences = {
   loading: 'Loading…',
   converting: 'Upgrading your stored posts:',
-  'other-tab': 'Open in another tab. Click to go on here, or else close that tab.',
+  'other-tab': 'Open in another tab. Click to go on here. If nothing happens, close the other tab first.',
   failed: 'Could not start: {cause}',
   'device-full': 'This browser cannot store your changes. Free some space on this device.',
   lost: 'Your last changes were not stored. Enter again what is missing.',
