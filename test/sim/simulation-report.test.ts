@@ -130,15 +130,11 @@ test('counts received changes of crashed lives too', (t) => {
   t.end()
 })
 
-/** Makes a host drop every third incoming change as if it were a duplicate. */
+/** Makes a host drop every third change of each author as if it were a duplicate, also when it is sent again. */
 function dropping({ store }: SimHost): void {
   const replica = store['replica']
   const learn = replica.learn.bind(replica)
-  let count = 0
-  replica.learn = (...change) => {
-    count += 1
-    return count % 3 === 0 ? 'duplicate' : learn(...change)
-  }
+  replica.learn = (change) => (change.seq % 3 === 0 ? 'duplicate' : learn(change))
 }
 
 test('reports missed changes, also downstream, when a host drops every third change', slow, (t) => {
