@@ -55,7 +55,8 @@ export class ClientServer implements GuestContext {
 
   constructor(readonly store: Store, private readonly node: ServerContext, random: (() => number) | undefined) {
     const { core, replica } = store
-    if (core.layer !== undefined) throw misuse('a store with the option group serves no clients, because they would get its data unencrypted')
+    if (core.layer !== undefined)
+      throw misuse('a store with the option group serves no clients, because they would get its data unencrypted')
     this.#views = new Map(kinds.map((kind) => [kind, new KindView(store, kind, () => this.#rounds.request())]))
     this.#visits = new Visits(replica, random)
     this.sets = new SetWatchers(store)

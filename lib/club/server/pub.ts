@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import type { GivenLimits, Store } from '../../../index.js'
 import { check, checkOptions, text, whole, type Rules } from '../../base/option-rules.js'
 import { warn } from '../../base/warn.js'
-import { createNode, ws } from '../../node/index.js'
+import { createNode, ws, type GossipNode } from '../../node/index.js'
 import { createKeys, followGraph, signed, type SsbKeys } from '../../signed/index.js'
 import { PhotoRows } from '../shared/photo-rows.js'
 import { checkKeysAreKept, keptValue, writeValue } from './data-folder.js'
@@ -123,15 +123,7 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
     authorize: (peer): boolean => gate.authorize(peer)
   })
   const { store } = node
-  // Pages come and go, and removed members keep dialling. The operator needs no warning of that.
-  node.on('disconnect', () => {})
-  // Strangers can cause the other refusals at will, so each code is reported once.
-  const quietCodes = new Set<unknown>(['ERR_RIGHT'])
-  node.on('refused', (_, __, error) => {
-    if (error === undefined || quietCodes.has(error.code)) return
-    quietCodes.add(error.code)
-    warn(`The club's pub has refused a connection: ${error.message} (This is shown once.)`)
-  })
+  limitWarnings(node)
   const members = new Members({ store, graph, keys, net, firstInvitation, membersMax })
   const gate = new Gate(members, origins, () => store.reauthorize())
   const invitationLink = (): string => `${origins.main}/#invitation=${members.invitation}`
@@ -173,4 +165,16 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
     await node.close()
   }
   return { store, invitationLink, close }
+}
+
+function limitWarnings(node: GossipNode): void {
+  // Pages come and go, and removed members keep dialling. The operator needs no warning of that.
+  node.on('disconnect', () => {})
+  // Strangers can cause the other refusals at will, so each code is reported once.
+  const quietCodes = new Set<unknown>(['ERR_RIGHT'])
+  node.on('refused', (_, __, error) => {
+    if (error === undefined || quietCodes.has(error.code)) return
+    quietCodes.add(error.code)
+    warn(`The club's pub has refused a connection: ${error.message} (This is shown once.)`)
+  })
 }

@@ -13,6 +13,11 @@ export class Counts {
   /** Received messages of a type that this session does not support. */
   unknown = 0
 
+  /** Whether a change has arrived, at this end or at the peer. */
+  get hasCarried(): boolean {
+    return this.changesIn + this.acksIn > 0
+  }
+
   addFrameIn(): void {
     this.framesIn += 1
   }

@@ -1,12 +1,12 @@
 /**
- * Says when an open session must check its timeouts, and which has passed. heartbeat.ts lists them.
+ * Checks the timeouts of an open session, and says when the next one is due. heartbeat.ts lists them.
  */
 import type { GossipError } from '../../base/errors.js'
 import { noHello, noProof, silentPeer } from '../../base/failures.js'
 import type { Session } from './session.js'
 
 /** A shared heartbeat notices silence, and a stream that waits for a frame is not stalled. */
-export function hasTimeouts({ heartbeat, isReadOpen }: Session): boolean {
+function hasTimeouts({ heartbeat, isReadOpen }: Session): boolean {
   return !heartbeat.isShared || !isReadOpen
 }
 
@@ -16,14 +16,20 @@ export function deadlineOf(session: Session): number {
   return Math.min(hasTimeouts(session) ? heartbeat.deadlineAt : Infinity, waitsEndAt)
 }
 
-/** Ends the waits for missing events that are due. */
-export function endWaits(session: Session, now: number): void {
+/** Ends the waits for missing events that are due. Then ends the session, or marks its peer silent or stalled. */
+export function checkTimeouts(session: Session, now: number): void {
+  const { heartbeat, sender } = session
   session.replica.eventBuffer?.stragglers.tick(now)
   session.gapRequests?.tick(now)
+  if (!hasTimeouts(session)) return
+  const hasChanged = heartbeat.checkTimeouts(now, session.serving && (!session.sends || sender.backlog.drained))
+  const error = timeoutOf(session, now)
+  if (error !== null) session.fail(error)
+  else if (hasChanged) session.review()
 }
 
 /** Returns the error that ends a session now; null if it may go on. */
-export function timeoutOf(session: Session, now: number): GossipError | null {
+function timeoutOf(session: Session, now: number): GossipError | null {
   const { peerName: peer, handshake, heartbeat: { helloWait, aliveAt, timeoutAt }, replica: { limits: { helloMs, timeoutMs } } } =
     session
   if (helloWait?.isOver === true) return (handshake?.theirs == null ? noHello : noProof)({ peer, ms: helloMs })

@@ -43,10 +43,10 @@ if (recipe === 'charge') {
   }
 } else if (recipe === 'topUp') {
   const use = store.use.bind(store)
-  store.use = ((...args: Parameters<typeof use>) => {
+  store.use = (...args: Parameters<typeof use>) => {
     moment()
     return use(...args)
-  }) as typeof store.use
+  }
   for (let i = 0; i < 40; i += 1) await topUp(store, 'ann', `payment ${i % 20}`, 10)
   tell(String(use(budget, 'ann').granted))
 } else if (recipe === 'work') {
@@ -115,10 +115,10 @@ if (recipe === 'charge') {
   for (let i = 0; i < 50; i += 1) store.set('customers').add(`c${i}`)
   await store.settled({ disk: true })
   const use = store.use.bind(store)
-  store.use = ((...args: Parameters<typeof use>) => {
+  store.use = (...args: Parameters<typeof use>) => {
     moment()
     return use(...args)
-  }) as typeof store.use
+  }
   openDay(store, new Date().toISOString().slice(0, 10), 10)
   await store.settled({ disk: true })
   tell('opened')
