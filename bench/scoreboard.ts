@@ -43,7 +43,7 @@ export function headlineOf(results: readonly Result[]): string {
   const saturated = ratioOf('saturated', 'ours / scuttlebutt, the flooding rival', 'scuttlebutt')
   const delay = ratioOf('latency', 'p50: ours / EBT', 'epidemic-broadcast-trees, its nearest rival')
   const start = ratioOf('social', 'a start at 30,000: ours / ssb-db2', 'ssb-db2')
-  const thread = ratioOf('social', 'the first thread at 30,000: ours / ssb-db2', 'ssb-db2')
+  const hashtag = ratioOf('social', 'the first hashtag at 30,000: ours / ssb-db2', 'ssb-db2')
   const list = ['TinyBase', 'yjs'].flatMap((rival) =>
     ratioOf('records', `CPU of the first window: ours at 300,000 / ${rival}`, rival)
   )
@@ -56,7 +56,7 @@ export function headlineOf(results: readonly Result[]): string {
     'It is slower at these:',
     '',
     `- Delay of a single change: ${delay.join()}.`,
-    `- CPU of a start with 30,000 signed items: ${start.join()}. CPU of the first thread after it: ${thread.join()}.`,
+    `- CPU of a start with 30,000 signed items: ${start.join()}. CPU of the first hashtag after it: ${hashtag.join()}.`,
     `- CPU to open a list of 300,000 records: ${list.join(', ')}.`
   ].join('\n')
 }
