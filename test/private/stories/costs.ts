@@ -43,9 +43,10 @@ async function hideAmongBeats(circle: Circle, last: (store: Store) => unknown, i
   }
   isLying = true
   await last(writer)
-  await world.run(5 * second)
+  // The lie outlasts the pub's own second delivery, so that only an anchor can show the loss.
+  await world.run(85 * second)
   isLying = false
-  await world.run(100 * second)
+  await world.run(20 * second)
   return reader
 }
 
