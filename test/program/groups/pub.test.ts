@@ -135,7 +135,7 @@ test('bounds connections, and gives the place of a stranger to a member', async 
   const page = new WebSocket(ws, { origin: 'https://example.org' })
   await new Promise((resolve) => page.once('message', resolve))
   const early = await memberOf(t, 'eve', other, tcp)
-  await until(() => /ERR_FULL/.test(early.connection.status.value.error?.message ?? ''))
+  await until(() => early.connection.status.value.error?.cause === 'full')
   await pub.says(/refused 127.0.0.1: inboundMax/)
   page.close()
   await until(() => early.rooms.pending()[0]?.reason === 'forbidden')
