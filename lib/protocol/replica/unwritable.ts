@@ -7,6 +7,6 @@ import { GossipError, isGossipError } from '../../base/errors.js'
 export function unwritableError(host: string, cause: unknown): GossipError {
   const rest = isGossipError(cause) && cause.code === 'ERR_LOCKED'
     ? `without its lock; nothing was changed. ${cause.message}`
-    : '(see cause); nothing was changed. Write again after the event "writable".'
+    : '(see cause). Free some disk space, and write again once the host is "writable"; nothing was changed.'
   return new GossipError('ERR_DISK', `the journal of "${host}" cannot be written ${rest}`, { cause })
 }
