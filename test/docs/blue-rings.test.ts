@@ -362,7 +362,7 @@ const rows: Record<string, Run> = {
     const tcp = connect(port, '127.0.0.1')
     pull(tcp, doubleline.parse(), store.createStream(), doubleline.stringify(), tcp)
     const connected = async (): Promise<void> => {
-      await new Promise<void>((resolve) => store.once('coherent', resolve))
+      await store.ready()
     }
     await soon(connected())
     t.deepEqual([store.coherent, store.names().length], [true, 100])
