@@ -8,9 +8,12 @@ import { wrongOption } from './errors.js'
 import type { EventNames } from './event-names.js'
 import { Shown } from './inspectable.js'
 
-/** Maps event names to the arguments of their listeners. */
+/**
+ * The event that every store, flood and `bus.stream` has: `error`, with its listener's arguments.
+ */
 export type Events = { error: [error: unknown] }
 
+/** A listener of an event. `this` is the object that emits the event. */
 export type Listener<Self, Arguments extends unknown[]> = (this: Self, ...args: Arguments) => void
 
 /** One registration of a listener. */
@@ -72,7 +75,7 @@ export class Emitter<E extends { error: [error: unknown, ...more: unknown[]] } &
     return { host: (this as { host?: string }).host }
   }
 
-  /** Calls `listener` for every `event`, with this object as `this`. An unknown event causes a warning. */
+  /** Calls `listener` each time `event` is emitted. A misspelt event name prints a warning. */
   on<K extends keyof E>(event: K, listener: Listener<this, E[K]>): this {
     this.listeners.add(event, listener)
     this.eventNames?.check(event)

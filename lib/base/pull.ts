@@ -7,24 +7,33 @@
  */
 
 /**
- * `null` continues the stream. `true` ends or aborts it normally. An error ends or aborts it with
- * that error.
+ * Whether a pull-stream ends: `null` to continue, `true` to end normally, or the error with which
+ * it fails.
  */
 export type Abort = Error | boolean | null
 
-/** Answers one read. It has `data` only if `end` is falsy. */
+/**
+ * The callback of one read of a pull-stream. It gets either a truthy `end`, or the next item as
+ * `data`.
+ */
 export type SourceCallback<T> = (end: Abort, data?: T) => void
 
-/** Yields one item for each read, until it ends or is aborted. */
+/** A pull-stream source: a function that gives one item for each call, until the stream ends. */
 export type Source<T> = (abort: Abort, cb: SourceCallback<T>) => void
 
-/** Reads a source. */
+/** A pull-stream sink: a function that takes a source, and reads its items. */
 export type Sink<T> = (read: Source<T>) => void
 
-/** Transforms a source into another source. */
+/**
+ * A stage in the middle of a pull-stream, such as a codec: it reads one source, and returns
+ * another.
+ */
 export type Through<In, Out> = (read: Source<In>) => Source<Out>
 
-/** Both directions of a stream: its output (`source`) and its input (`sink`). */
+/**
+ * A two-way pull-stream, with an output (`source`) and an input (`sink`). Connect both directions,
+ * as in `pull(a, b, a)`.
+ */
 export type Duplex<Out, In> = { source: Source<Out>; sink: Sink<In> }
 
 /**

@@ -5,31 +5,35 @@ import { wrongOption } from './errors.js'
 import { isObject } from './json.js'
 import { checkKeys } from './check-keys.js'
 
-/** Which names a query lists, and in which order. */
+/** The options of `store.query`: which names to list, and in which order. */
 export type Query = {
-  /** Only names that begin with it. Default: all names. */
+  /** Lists only the names that start with this text. Default: all names. */
   prefix?: string | undefined
-  /** Only names of this kind. Default: all kinds. */
+  /** Lists only the names of this data type. Default: all data types. */
   kind?: 'counter' | 'register' | 'set' | (string & {}) | undefined
-  /** Default `'name'`. `'value'` needs the kind `'counter'`; equal values are sorted by name. */
+  /**
+   * What the rows are sorted by. Default `'name'`. `'value'` works only with `kind: 'counter'`, and
+   * sorts equal values by name.
+   */
   order?: 'name' | 'value' | undefined
-  /** Whether the highest come first. Default false. */
+  /** Whether to sort from the highest to the lowest. Default false. */
   descending?: boolean | undefined
-  /** The most rows in a page: 1 to 1,000. Default 100. */
+  /** The maximum number of rows in a page, from 1 to 1,000. Default 100. */
   limit?: number | undefined
-  /** The `next` of an earlier page. Default, or null: the first page. */
+  /** To get the following page, pass the `next` of the previous page. Default: the first page. */
   after?: string | null | undefined
 }
 
+/** The options of a query that is sorted by name. */
 export type QueryByName = Query & { order?: 'name' | undefined }
 
-/** One name in a page. */
+/** One row of a query's result: a name, its data type (`kind`) and its value. */
 export type QueryRow<Value = unknown, Name extends string = string> = { kind: string; name: Name; value: Value }
 
-/** The result of a query. */
+/** One page of a query's result. */
 export type Page<Value = unknown, Name extends string = string> = {
   rows: QueryRow<Value, Name>[]
-  /** The `after` for the following page; null if no row follows. */
+  /** Pass this as the option `after` to get the following page. Null on the last page. */
   next: string | null
 }
 

@@ -40,8 +40,9 @@ export class Reach {
   }
 
   /**
-   * Takes an edit that changes no distance, and returns true. Otherwise a walk is needed. So it is
-   * after a cut, where the place of each entry in its list decides who is left out.
+   * Applies one follow or unfollow without walking the graph again, and returns true. Returns false
+   * if the graph must be walked again: either the edit may change a distance, or a limit has
+   * truncated this reach, so that each entry's position in its list decides who is left out.
    */
   absorb({ owner, friend, isAdded }: Edit): boolean {
     if (!this.dependsOn(owner)) return true

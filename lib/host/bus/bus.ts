@@ -25,7 +25,10 @@ import { matches } from '../../base/glob.js'
 import { BusStream } from './stream.js'
 import type { Emitted } from './stream.js'
 
-/** Maps event names to the arguments of their listeners: `{ call: [from: string, ms: number] }`. */
+/**
+ * The type argument of `createBus`, which maps each event name to its arguments, as in
+ * `{ call: [from: string, ms: number] }`.
+ */
 export type EventMap<E> = { [K in keyof E]: readonly unknown[] }
 
 /** Events with any name and any JSON arguments. */
@@ -38,7 +41,10 @@ export type AnyListener<Self> = (this: Self, event: string, ...args: Json[]) => 
 export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
   /** This host's name. */
   readonly host: string
-  /** Emits connection events, and is the bus as a duplex pull-stream of `[event, ...args]`. */
+  /**
+   * Emits the events about peers, such as `connect`, `disconnect` and `error`. It is also a duplex
+   * pull-stream of the bus's events, as `[event, ...args]`. To connect a peer, use `createStream`.
+   */
   readonly stream: BusStream
   private readonly channel: TopicChannel
   private readonly listeners = new Listeners()
@@ -74,20 +80,24 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
   }
 
   /**
-   * Emits an event to all other hosts, and with `echo` to this host too.
+   * Sends an event to all other hosts, and with the option `echo` to this host too. The arguments
+   * must be JSON.
    *
-   * Returns false if the caller should wait for `drained()`. This happens once `bufferMax` events
-   * are unsent, because a connected host is behind or no host is connected.
+   * Returns false if you should await `drained()` before you emit more. That happens once
+   * `bufferMax` events are unsent, because a peer is slow or none is connected.
    *
-   * @throws GossipError `ERR_OPTION` if an argument is not JSON, with the path to the bad value;
-   * `ERR_FULL` at `bufferBytesMax`; `ERR_DISK` while the journal cannot be written; `ERR_CLOSED`.
+   * @throws GossipError `ERR_OPTION` if the arguments are not JSON, or exceed `bodyBytesMax`
+   * (default 16 kB); `ERR_FULL` if unsent events fill `bufferBytesMax`; `ERR_DISK` or `ERR_CLOSED`.
    * The event is then not emitted.
    */
   emit<K extends keyof E & string>(event: K, ...args: E[K] extends readonly [...infer A] ? A : never): boolean {
     return this.send(event, args)
   }
 
-  /** Calls `listener` for every `event`, with this bus as `this`. */
+  /**
+   * Calls `listener` each time another host emits `event`, or this host with the option `echo`. For
+   * events about peers, such as `connect`, listen on `bus.stream` instead.
+   */
   on<K extends keyof E & string>(event: K, listener: (this: this, ...args: [...E[K]]) => void): this {
     return this.add(event, listener, false)
   }
@@ -122,7 +132,8 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
   }
 
   /**
-   * Removes all `onAny` registrations of `listener`; with `pattern`, only those for that pattern.
+   * Removes a listener that was added with `onAny`: for the given `pattern`, or else for all
+   * patterns.
    */
   offAny(listener: AnyListener<this>): this
   offAny(pattern: string, listener: AnyListener<this>): this
@@ -132,54 +143,69 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
   }
 
   /**
-   * Resolves once `emit` would return true, or the bus has ended. If no host is connected, this can
-   * take as long as `bufferTimeout`.
+   * Resolves once there is space to `emit` more events, or the bus has ended. If no peer is
+   * connected, that can take as long as the option `bufferTimeout` (default: 15 minutes).
    */
   drained(): Promise<void> {
     return this.channel.drained()
   }
 
   /**
-   * Waits until `peers` peers have acknowledged all events emitted here so far, and resolves with
-   * their host names. The default, `'all'`, means all expected and connected peers, and at least
-   * one. With `disk: true` it waits for the journal, and for peers only if `peers` is set too.
+   * Waits until peers have acknowledged all events that this host has emitted so far, and resolves
+   * with their host names. By default it waits for all connected and expected peers, and for at
+   * least one. With `disk: true`, it waits for the journal instead, or for both if you also pass
+   * `peers`.
    *
-   * Rejects with `ERR_TIMEOUT` after `timeoutMs` (default: never), with `ERR_DISK`, or with
-   * `ERR_CLOSED`.
+   * Rejects with `ERR_TIMEOUT` after `timeoutMs` (default: never), with `ERR_DISK` if the journal
+   * fails, or with `ERR_CLOSED`.
    */
   settled(options: SettledOptions = {}): Promise<string[]> {
     return this.core.settled(options)
   }
 
-  /** Whether every expected host is connected, responsive and in sync. */
+  /**
+   * Whether this host is connected to, and in sync with, all the hosts that it expects (see the
+   * option `expect`). If it is false, your data may be out of date, and `doubts()` says why. It is
+   * always true if no host is expected.
+   */
   get coherent(): boolean {
     return this.core.coherent
   }
 
-  /** The expected hosts that keep `coherent` false, each with the reason and its start time. */
+  /**
+   * Says why `coherent` is false: lists each expected host that is away or not in sync, with the
+   * reason. The list is empty while `coherent` is true.
+   */
   doubts(): Doubt[] {
     return this.core.doubts()
   }
 
-  /** The connected peers, and the expected peers that are not connected. */
+  /**
+   * Lists the connected peers with their state and traffic, and the expected hosts that are away.
+   */
   peers(): PeerView[] {
     return this.core.peers()
   }
 
   /**
-   * Creates one end of a session with another host. Pipe it to the other end through any codec and
-   * any connection.
+   * Returns a duplex pull-stream that exchanges events with one peer. Pipe it in both directions,
+   * through any codec and connection.
    *
-   * @throws GossipError `ERR_CLOSED`, `ERR_PEERS`, `ERR_OPTION`.
+   * A string argument is the option `id`, which **makes the peer expected**: after that peer has
+   * left, `settled()` waits for it to return.
+   *
+   * @throws GossipError `ERR_PEERS` if too many streams are open, `ERR_OPTION` for an invalid
+   * option, or `ERR_CLOSED`.
    */
   createStream(options: StreamOptions | string = {}): Duplex<Frame, unknown> {
     return this.core.createStream(options)
   }
 
   /**
-   * Ends this bus. If its core is not shared, it sends the remaining events and then a bye to its
-   * peers. It resolves once the peers have received them, or after `closeMs`. `stream` emits
-   * `undelivered` with the hosts that have not acknowledged all local events.
+   * Sends the remaining events to the connected peers, and disconnects. It waits for at most
+   * `limits.closeMs` (default: one second). The event `undelivered` of `bus.stream` names the hosts
+   * that have not acknowledged all events. If the streams are shared, as with the option `gossip`
+   * or for `node.bus`, they stay open, and only this bus ends.
    */
   end(options: CloseOptions = {}): Promise<void> {
     const leave = leaves(options)

@@ -10,9 +10,9 @@ import { busFactory, coreOptions } from './options.js'
 import type { BusOptions, SharedBusOptions } from './options.js'
 
 /**
- * Creates a bus. With the option `gossip`, it shares a log and streams with other readers. The
- * caller pipes its streams. For a bus that listens and dials, use `createBus` of
- * `pull-gossip/node`.
+ * Creates a bus: an event emitter whose events reach all other hosts, once and in the order of
+ * their sender. To connect a peer, pipe `createStream()` to it. For a bus that opens its own
+ * connections, use `createBus` from `pull-gossip/node`.
  *
  * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
  * @example

@@ -10,8 +10,8 @@ import type { Gap } from '../../protocol/events/topic-readers.js'
 import type { Json } from '../../base/json.js'
 
 /**
- * Prevents inference of `Message` from a listener's parameter, like `NoInfer`. Only
- * `createFlood<Message>` sets the type.
+ * A helper type like TypeScript's `NoInfer`: the message type comes only from
+ * `createFlood<Message>`, and not from your callbacks.
  */
 export type NotInferred<Message> = [Message][Message extends unknown ? 0 : never]
 
@@ -23,27 +23,34 @@ export type FloodListeners<Message = Json> = {
    */
   onMessage?: ((message: NotInferred<Message>) => void) | undefined
   /**
-   * Called when a message is no longer kept: `capacity` newer messages exist, or it has expired.
+   * Called when a message leaves `flood.data`, because `capacity` newer messages exist or it has
+   * expired.
    */
   onDrop?: ((message: NotInferred<Message>) => void) | undefined
-  /** Called when a peer has identified itself, with the id of its stream, or else its host name. */
+  /** Called when a peer has connected, with the `id` of its stream, or else its host name. */
   onConnect?: ((id: string) => void) | undefined
-  /** Called when a peer has disconnected, with the same id as `onConnect`. */
+  /** Called when a peer has disconnected, with the `id` of its stream, or else its host name. */
   onDisconnect?: ((id: string) => void) | undefined
-  /** Called when messages of a host will never arrive, because no peer keeps them any more. */
+  /** Called when some messages will never arrive: no peer keeps them, or they are too large. */
   onGap?: ((gap: Gap) => void) | undefined
   /**
-   * Returns an id for deduplication: a message is ignored while another with the same id is kept.
-   * By default, every message is new.
+   * Returns a message's ID, for deduplication: a message is ignored while `flood.data` holds
+   * another with the same ID. Default: no message counts as a duplicate.
    */
   id?: ((message: NotInferred<Message>) => string) | undefined
 }
 
-/** The options for a flood's messages. */
+/** The options of `createFlood` that you can pass both with and without `gossip`. */
 export type MessageOptions<Message = Json> = FloodListeners<Message> & {
-  /** How many messages are kept, in `data` and for disconnected hosts. Default 100. */
+  /**
+   * How many of the newest messages are kept, in `flood.data` and for hosts that are disconnected.
+   * Default 100.
+   */
   capacity?: number | undefined
-  /** The time until a message expires, in milliseconds. Default 15 minutes. */
+  /**
+   * How long a message is kept, in milliseconds. A host that is disconnected for longer misses it.
+   * Default: 15 minutes.
+   */
   timeout?: number | undefined
   /**
    * Whether to receive messages from before this flood started, if other hosts still keep them.
@@ -54,19 +61,22 @@ export type MessageOptions<Message = Json> = FloodListeners<Message> & {
   echo?: boolean | undefined
 }
 
-/** The options of `createFlood` for a flood with its own core. */
+/** The options of `createFlood`, unless you pass `gossip`. */
 export type FloodOptions<Message = Json> = MessageOptions<Message> & Omit<CoreOptions, 'host' | 'numbers' | 'kinds'> & {
   /** This host's name, unique in the network. Required with a journal. Default: a random UUID. */
   host?: string | undefined
 }
 
-/** The options of `createFlood` for a flood on a shared core. */
+/** The options of `createFlood` for a flood that uses the result of `createGossip`. */
 export type SharedFloodOptions<Message = Json> = MessageOptions<Message> & {
-  /** The shared core, created by `createGossip`. */
+  /**
+   * The result of `createGossip`, whose host name, journal and streams are then used. Pass options
+   * such as `host` and `journal` to `createGossip` instead.
+   */
   gossip: Core
 }
 
-/** The argument of `createFlood`. */
+/** The options of `createFlood`, with or without `gossip`. */
 export type AnyFloodOptions<Message> = OwnOrShared<FloodOptions<Message>, SharedFloodOptions<Message>>
 
 const messageRules = {

@@ -21,7 +21,8 @@ import { floodFactory } from './flood-options.js'
 import type { AnyFloodOptions, FloodOptions, MessageOptions } from './flood-options.js'
 
 /**
- * Creates a flood. With the option `gossip`, it shares a log and streams with other readers.
+ * Creates a flood, which broadcasts JSON messages to all hosts. Send with `append`, and receive
+ * with the option `onMessage`. To connect a peer, pipe `createStream()` to it.
  *
  * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
  * @example
@@ -96,31 +97,31 @@ export class Flood<Message = Json> extends Attached<FloodEvents> {
   }
 
   /**
-   * A live, read-only view of the kept messages. The keys are the times of receipt, and are unique
-   * and ascending.
+   * The most recent messages, up to the option `capacity`, as a read-only object that stays up to
+   * date. Each key is the time when the message arrived here, made unique and ascending.
    */
   get data(): Readonly<Record<string, Message>> {
     return this.kept.data as Readonly<Record<string, Message>>
   }
 
   /**
-   * Sends a message, which can be any JSON, to all hosts. Does nothing if a message with the same
-   * `id` is kept.
+   * Sends a JSON message to all hosts. With the option `id`, it does nothing if `data` already
+   * holds a message with the same ID.
    *
-   * Returns false if the caller should wait for `drained()`. This happens once `capacity` messages
-   * are unsent, because a connected host is behind or no host is connected.
+   * Returns false if you should await `drained()` before you send more. That happens once
+   * `capacity` messages are unsent, because a peer is slow or none is connected.
    *
-   * @throws GossipError `ERR_OPTION` if the message is not JSON, with the path to the bad value;
-   * `ERR_FULL` at `bufferBytesMax`; `ERR_DISK` while the journal cannot be written; `ERR_CLOSED`.
-   * The message is then not sent.
+   * @throws GossipError `ERR_OPTION` if the message is not JSON, or exceeds `bodyBytesMax` (default
+   * 16 kB); `ERR_FULL` if unsent messages fill `bufferBytesMax`; `ERR_DISK` or `ERR_CLOSED`. The
+   * message is then not sent.
    */
   append(message: Message): boolean {
     return this.kept.has(this.idOf(message as Json)) || this.channel.emit([message], message, 'message')
   }
 
   /**
-   * Resolves once `append` would return true, or the flood is closed. If no host is connected, this
-   * can take as long as the option `timeout`.
+   * Resolves once there is space to `append` more messages, or the flood is closed. If no peer is
+   * connected, that can take as long as the option `timeout` (default: 15 minutes).
    */
   drained(): Promise<void> {
     return this.channel.drained()

@@ -8,13 +8,13 @@ import type { CoreOptions } from '../core/options.js'
 import type { Factory } from '../core/shared-core.js'
 import { limits as defaults } from '../../base/limits.js'
 
-/** The options for a bus's events. */
+/** The options of `createBus` that you can pass both with and without `gossip`. */
 export type HearOptions = {
-  /** How many events are kept for disconnected hosts. Default 1,000. */
+  /** How many of the newest events are kept for hosts that are disconnected. Default 1,000. */
   bufferMax?: number | undefined
   /**
-   * The time until an event expires, in milliseconds. A host that is disconnected for longer misses
-   * events. Default 15 minutes.
+   * How long an event is kept, in milliseconds. A host that is disconnected for longer misses it.
+   * Default: 15 minutes.
    */
   bufferTimeout?: number | undefined
   /**
@@ -26,28 +26,37 @@ export type HearOptions = {
   echo?: boolean | undefined
 }
 
-/** The options of `createBus` for a bus with its own core. */
+/** The options of `createBus`, unless you pass `gossip`. */
 export type BusOptions = HearOptions & Omit<CoreOptions, 'host' | 'net' | 'numbers' | 'kinds'> & {
   /** This host's name, unique in the network. Required with a journal. Default: a random UUID. */
   host?: string | undefined
   /**
-   * The name of the bus's network. Peers with another channel are refused. Default: no name, which
-   * matches only peers without a channel.
+   * A name for your network of buses. A peer is refused with `ERR_NET` unless it has the same
+   * `channel`, or neither has one. Default: none.
    */
   channel?: string | undefined
   /** A peer is disconnected after this many milliseconds of silence. Default 60 s. */
   timeout?: number | undefined
   /** Milliseconds between acknowledgements of received events. Default 1 s. */
   acknowledgeInterval?: number | undefined
-  /** The maximum number of peers. Default 1,000. */
+  /**
+   * The maximum number of open streams. Beyond it, `createStream` throws `ERR_PEERS`. Default
+   * 1,000.
+   */
   maxPeers?: number | undefined
-  /** The maximum bytes of all kept events; above it, `emit` throws. Default 64 MiB. */
+  /**
+   * The maximum size of all kept events, in bytes. Once unsent events fill it, `emit` throws
+   * `ERR_FULL`. Default 64 MiB.
+   */
   bufferBytesMax?: number | undefined
 }
 
-/** The options of `createBus` for a bus on a shared core. */
+/** The options of `createBus` for a bus that uses the result of `createGossip`. */
 export type SharedBusOptions = HearOptions & {
-  /** The shared core, created by `createGossip`. */
+  /**
+   * The result of `createGossip`, whose host name, journal and streams are then used. Pass options
+   * such as `host` and `journal` to `createGossip` instead.
+   */
   gossip: Core
 }
 

@@ -7,23 +7,28 @@ import { Permit } from '../../protocol/sync/access.js'
 import type { Rights } from '../../protocol/sync/access.js'
 import { check, checkOptions, flag, type Rule, type Rules } from '../../base/option-rules.js'
 
-/** A peer that asks for access. */
+/** The argument of your `authorize` function: the peer that has connected. */
 export type Stranger = {
-  /** The host name that the peer claims. */
+  /** The peer's host name. A peer can claim any name, so trust it only if `proven` is true. */
   host: string
+  /** An ID that the peer picks anew whenever it starts without its earlier data. */
   life: string
-  /** The `id` of its stream. In a node, this is the address. */
+  /**
+   * The `id` that you passed to `createStream`, or null. In a node, it is the peer's address, or
+   * the user that `admit` has returned.
+   */
   id: string | null
   /**
-   * Whether the transport has verified the host name: the stream was created with
-   * `createStream({ host })`.
+   * Whether the peer's host name is verified: by TLS, by a signed store, or because you vouched for
+   * it with `createStream({ host })`.
    */
   proven: boolean
 }
 
 /**
- * Returns a peer's rights. `true` is the same as `{}`: each right has its default. `false` grants
- * none, and ends the session.
+ * Decides what a peer may do. Return `false` to disconnect the peer, `true` for the default
+ * permissions, or an object such as `{ write: false }`. The function must not be async. If it
+ * throws, the peer is refused.
  */
 export type Authorize = (peer: Stranger) => Rights | boolean
 

@@ -6,21 +6,28 @@ import type { Change } from '../../protocol/log/change.js'
 import { shownExpire } from '../../protocol/log/expire-time.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 
-/** The public view of a change. */
+/** One stored write, as `store.changes()` and the event `change` show it. */
 export type ChangeView = {
-  /** The author, as `host~life`. */
+  /** The writer, as `host~id`. A host gets a new ID whenever it starts without its earlier data. */
   author: string
-  /** The author's host. */
+  /** The name of the host that made the write. */
   host: string
-  /** The change's number among the author's changes. */
+  /** The sequence number: each `author` numbers its changes 1, 2, 3 and so on. */
   seq: number
+  /** The data type, such as `counter`. For a deletion it has a minus, as in `-counter`. */
   kind: string
   name: string
-  /** The part of the name that has changed; empty for counters. */
+  /**
+   * Which piece of the value has changed, such as `=red` for the element `red` of a set. Empty for
+   * a write to a counter or a register.
+   */
   part: string
   /** The expiry that the change sets, in milliseconds since 1970; null if it sets none. */
   expire: number | 'never' | null
-  /** The body as on the wire. For a counter, the author's `[plus, minus]`. */
+  /**
+   * The data as it is sent to peers. For a counter, it is `[plus, minus]`: the totals that this
+   * `author` has added and subtracted. For a register, it is `[timestamp, value]`.
+   */
   body: Json
 }
 

@@ -10,11 +10,11 @@ import type { WithSigned } from './signed-part.js'
 import { access, audits, bounds, events, journals, members, nodes, values } from './parts.js'
 
 /**
- * Creates a core that stores, floods and buses can share: `createStore({ gossip })`,
- * `createFlood({ gossip })`, `createBus({ gossip })`.
+ * Lets a store, a bus and a flood share one host name, one journal and the same streams. Pass the
+ * result to each of them, as in `createStore({ gossip })`. For a store alone, you need only
+ * `createStore`.
  *
- * Without a `journal`, the host starts empty and writes as a new author (a new "life"). Peers send
- * back what it wrote before the restart, and new writes add to that.
+ * Without a `journal`, the host starts empty. Its peers send back what it wrote before a restart.
  *
  * @throws GossipError `ERR_OPTION` if an option is unknown or not valid.
  * @example

@@ -9,13 +9,18 @@ import { historyShareOf, type HistoryShare } from '../../protocol/replica/histor
 import { cellBytes } from '../../protocol/replica/quota.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 
-/** The alarm that history is filling a store. */
+/**
+ * The argument of the event `filling`. The store is filling up with history: tombstones of deleted
+ * names, and the subtotals of hosts that no longer run. docs/operations/years.md has the remedies.
+ */
 export type Filling = {
-  /** The limit that history will reach, and its value. */
+  /** The name of the limit that the store is approaching. */
   limit: 'cellsMax' | 'bytesMax' | 'authorBytesMax' | 'authorsMax'
+  /** The value of that limit. */
   max: number
-  /** How much of `max` is used, and about how much of that is history. */
+  /** How much of the limit is used, in the limit's own unit. */
   used: number
+  /** About how much of `used` is history. */
   history: number
   /** A sentence for the log, with the remedies. */
   message: string

@@ -13,9 +13,9 @@ import type { Numbers } from '../../protocol/kinds/numbers.js'
 import type { Limits } from '../../base/limits.js'
 import { check, hasCalls, type Rule } from '../../base/option-rules.js'
 
-/** A kind that must be passed in the option `kinds`, such as `budget` of `pull-gossip/kinds`. */
+/** An additional data type for the option `kinds`, such as `budget` from `pull-gossip/kinds`. */
 export interface AddedKind {
-  /** Its name on the wire. */
+  /** The name of the data type, such as `'budget'`. */
   readonly kind: string
   /** @internal */
   create(bounds: Limits): Kind

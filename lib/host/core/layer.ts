@@ -18,9 +18,11 @@ export function isGroupRoom(name: string): boolean {
   return name.startsWith(groupRoomPrefix) && /^[\w-]{22}$/.test(name.slice(groupRoomPrefix.length))
 }
 
-/** The result of `await openGroup(secret)`, from `pull-gossip/private`. */
+/**
+ * The value for the option `group`. Get it from `await openGroup(secret)` of `pull-gossip/private`.
+ */
 export interface GroupPart {
-  /** The name of the group's room. */
+  /** The name of the room (the named store) under which devices and servers sync this group. */
   readonly room: string
   /** @internal See `ReplicaOptions`. */
   readonly journalMark: string

@@ -6,12 +6,15 @@ import type { Duplex } from '../../base/pull.js'
 import type { Frame } from '../../protocol/wire/message.js'
 import type { StreamOptions } from './options.js'
 
-/** An object that creates streams: a store, a flood, a bus, or their shared core. */
+/** What `link` can connect: a store, a flood, a bus, or the result of `createGossip`. */
 export type Linkable = { readonly host: string; createStream(options: StreamOptions): Duplex<Frame, unknown> }
 
 /**
- * Connects two hosts, which then expect each other. Returns a function that cuts the link.
+ * Connects two stores, buses or floods of one process in memory, for example in a test. Returns a
+ * function that disconnects them. Each expects the other from then on, so while they are
+ * disconnected, `coherent` is false and `settled()` waits.
  *
+ * @throws GossipError `ERR_OPTION` if both have the same host name.
  * @example
  * ```ts
  * import { createStore, link } from 'pull-gossip'

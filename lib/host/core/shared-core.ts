@@ -5,10 +5,10 @@ import type { Core } from './core.js'
 import { checkOwnGroup } from './layer.js'
 import { checkOptions, hasCalls, type Rule, type Rules } from '../../base/option-rules.js'
 
+// A plain union would let the compiler accept a mixture, such as `{ gossip, host }`.
 /**
- * The options of a factory such as `createStore`: `Own` if it creates its core, `Shared` if it gets
- * one as `gossip`. A plain union would let the compiler accept a mixture, such as
- * `{ gossip, host }`, which the call refuses.
+ * Either the options of a host of its own (`Own`), or those that go with the option `gossip`
+ * (`Shared`). You cannot mix them, as in `{ gossip, host }`.
  */
 export type OwnOrShared<Own, Shared> =
   | (Own & { gossip?: undefined })

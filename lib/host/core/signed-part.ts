@@ -7,8 +7,9 @@ import type { Signing } from '../../protocol/signed/signing.js'
 import type { Core } from './core.js'
 import type { CoreOptions } from './options.js'
 
-/** The result of `await signed(…)`, from `pull-gossip/signed`. */
+/** The value for the option `signed`. Get it from `await signed(…)` of `pull-gossip/signed`. */
 export interface SignedPart {
+  /** The public key that identifies this user to others. */
   readonly identity: `@${string}.ed25519`
   /** @internal The host's name, unless a journal has another device. */
   readonly host: string
@@ -28,5 +29,5 @@ export interface SignedPart {
   forwardTo(serving: SignedPart | undefined): void
 }
 
-/** The options of a signed host: `signed` and `net` take the place of `host`. */
+/** The options of a signed store, which needs `signed` and `net`, and takes no `host`. */
 export type WithSigned<Options> = Omit<Options, 'host' | 'signed' | 'net'> & { signed: SignedPart; net: string; host?: undefined }

@@ -12,42 +12,50 @@ import { shownExpire } from '../../protocol/log/expire-time.js'
 import type { Change } from '../../protocol/log/change.js'
 import { viewOf } from '../core/change-view.js'
 
-/** A snapshot of one name of one kind. */
+/** One entry of `store.explain(name)`: what this host knows about the name, for one data type. */
 export type Explanation = {
   kind: string
   name: string
   /**
+   * Whether the name has expired, and what a write does.
+   *
    * - `live`: the name has not expired.
-   * - `absent`: it has expired, but a write with a later `expire` revives it.
-   * - `dying`: this host can no longer revive it, but still accepts its changes from peers.
-   * - `resting`: its changes are dropped, and it cannot be created again yet.
-   * - `new`: it can be created; for example, this host has refused all its changes.
+   * - `absent`: it has expired, but a write with a later `expire` brings its value back.
+   * - `dying`: it has expired, and writes throw `ERR_EXPIRED`. Peers' changes are still accepted.
+   * - `resting`: its data has been dropped, and writes still throw `ERR_EXPIRED`.
+   * - `new`: this host has nothing under the name, so a write starts a new value.
    *
    * An `expiringCounter` or `expiringRegister` can be written in every phase.
    */
   phase: Phase
-  /** The name's current expiry: the maximum over all changes. */
+  /** When the name expires, in milliseconds since 1970; null if no host has set an expiry. */
   expire: number | 'never' | null
-  /** The cells that this host holds. */
+  /** Each writer's latest change to the name, or to each element of a set. */
   cells: CellView[]
-  /** Changes that this host refused in sessions that are still open, and does not hold. */
+  /** Changes to the name that this host has refused from a connected peer, and still lacks. */
   refused: { author: string; seq: number; part: string; code: RefusalCode; peer: string | null }[]
 }
 
-/** The last change of one author to one part of a name. */
+/**
+ * One writer's latest change to a value, such as its subtotal of a counter, and who has received
+ * it.
+ */
 export type CellView = {
-  /** `host~life` */
+  /** The writer, as `host~id`. A host gets a new ID whenever it starts without its earlier data. */
   author: string
-  /** The sequence number among the author's changes. */
+  /** The sequence number: each `author` numbers its changes 1, 2, 3 and so on. */
   seq: number
-  /** The part of the name; empty for counters. */
+  /**
+   * Which piece of the value was changed, such as `=red` for the element `red` of a set. Empty for
+   * a write to a counter or a register.
+   */
   part: string
-  /** The expiry that this author set. */
+  /** The expiry that this change sets, in milliseconds since 1970; null if it sets none. */
   expire: number | 'never' | null
   body: Json
-  /** Connected hosts that have acknowledged or sent this change, or one that superseded it. */
+  /** The connected peers that are known to have this change, or a later one that replaces it. */
   heldBy: string[]
-  /** The other connected hosts. */
+  /** The connected peers that are not known to have this change. */
   lackedBy: string[]
   /** Each connected or expected host that has not acknowledged the change, with the reason. */
   pending: { host: string; why: NotSentReason }[]

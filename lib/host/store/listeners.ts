@@ -11,9 +11,9 @@ import type { BasicStore } from './basic-store.js'
 /** Called with a name's value after it has changed. */
 export type ValueListener<Value> = (value: Value) => void
 
-/** The options of a handle's `changes`. */
+/** The options of `changes()` on a counter, register or other value. */
 export type Ending = {
-  /** The iterator ends when this is aborted. */
+  /** Abort this signal to end the iteration. */
   signal?: AbortSignal | undefined
 }
 

@@ -12,7 +12,10 @@ import { copyOf, scanNames, scanSteps } from '../../protocol/log/name-scan.js'
 import { isListed } from '../../protocol/replica/listing.js'
 import type { BasicStore } from './basic-store.js'
 
-/** A name with its kind and value. The value is undefined if this host does not know the kind. */
+/**
+ * One item of `store.entries()`: a name, its data type (`kind`) and its value. The value is
+ * undefined if this host does not know the data type.
+ */
 export type Entry = { kind: string; name: string; value: unknown }
 
 export type Named = { kind: string; name: string }

@@ -7,22 +7,28 @@ import { coreRules, type CoreOptions } from '../core/options.js'
 import type { Factory, OwnOrShared } from '../core/shared-core.js'
 import type { WithSigned } from '../core/signed-part.js'
 
-/** The options for a store's names. */
+/** The options of `createStore` that you can pass both with and without `gossip`. */
 export type NameOptions = {
-  /** The default time until a new name expires, in milliseconds. Default: never. */
+  /**
+   * Milliseconds after which a new name expires, if you write it without the option `expire`.
+   * Default: names never expire.
+   */
   expireDefault?: number | undefined
 }
 
-/** The options of `createStore` for a store with its own core. */
+/** The options of `createStore`, unless you pass `gossip`. */
 export type StoreOptions = CoreOptions & NameOptions
 
-/** The options of `createStore` for a store on a shared core. */
+/** The options of `createStore` for a store that uses the result of `createGossip`. */
 export type SharedStoreOptions = NameOptions & {
-  /** The shared core, created by `createGossip`. */
+  /**
+   * The result of `createGossip`, whose host name, journal and streams are then used. Pass options
+   * such as `host` and `journal` to `createGossip` instead.
+   */
   gossip: Core
 }
 
-/** The argument of `createStore`. */
+/** The options of `createStore`. Pass one of `host`, `signed` with `net`, or `gossip`. */
 export type AnyStoreOptions = OwnOrShared<StoreOptions, SharedStoreOptions> | (WithSigned<StoreOptions> & { gossip?: undefined })
 
 export const nameRules = { expireDefault: ['a span of milliseconds', isUntil] } as const satisfies Rules<NameOptions>

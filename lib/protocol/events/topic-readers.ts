@@ -7,17 +7,17 @@ import type { Change } from '../log/change.js'
 import type { Topic } from './topic.js'
 
 /**
- * Events that a reader will not receive, because other hosts dropped them before they arrived here.
+ * A range of one host's events or messages that will never arrive here, because the other hosts no
+ * longer keep them, or because they are too large for this host.
  */
 export type Gap = {
-  /** The host that emitted the events. `author` is that host in one of its lives: `host~life`. */
+  /** The name of the host that sent the missed events. */
   host: string
+  /** The sender as `host~id`. A host gets a new ID whenever it starts without its earlier data. */
   author: string
-  /**
-   * The numbers of the first and last missing event. An author numbers its events 1, 2, 3… in each
-   * topic.
-   */
+  /** The number of the first missed event. Each `author` numbers its events 1, 2, 3 and so on. */
   from: number
+  /** The number of the last missed event. */
   to: number
 }
 

@@ -8,13 +8,14 @@ import type { Json } from '../../base/json.js'
 import { isCount } from '../../base/limits.js'
 
 /**
- * A number type for counters. The functions must be pure, and the same at every host. Pass custom
- * types to `createStore({ numbers })`.
+ * Describes a number type of your own for counters, such as decimals. List it in
+ * `createStore({ numbers })`, and pass it to `store.counter(name, numbers)`. Its functions must
+ * have no side effects, and give the same results at every host.
  */
 export interface Numbers<N> {
   /**
-   * Becomes part of the kind, `counter:name`. So counters with different number types are different
-   * counters.
+   * The name of this number type, which must be the same at every host. Its counters have the
+   * `kind` `counter:NAME`, and are separate from those of other number types.
    */
   readonly name: string
   readonly zero: N
@@ -24,9 +25,12 @@ export interface Numbers<N> {
   compare(a: N, b: N): number
   /** Encodes a non-negative number as JSON. */
   encode(n: N): Json
-  /** Decodes untrusted JSON; returns undefined if `encode` cannot have produced it. */
+  /**
+   * Turns JSON from a peer back into a number. Return undefined for anything that `encode` cannot
+   * have produced, which refuses the change.
+   */
   decode(json: unknown): N | undefined
-  /** The amount that `increment()` adds. If it is missing, the caller must pass an amount. */
+  /** The amount that `increment()` adds by default. Without `one`, callers must pass an amount. */
   readonly one?: N
   /**
    * Whether a value is a valid argument of `increment`. Default: whether the value survives a round
@@ -38,7 +42,7 @@ export interface Numbers<N> {
    * of `encode`.
    */
   fits?(n: N): boolean
-  /** Sums the contributions of all authors. Default: repeated `add`. */
+  /** Adds up the subtotals of all hosts. Default: repeated calls of `add`. */
   sum?(differences: Iterable<N>): N
   /** Describes the valid amounts in error messages, after the word "use". */
   readonly hint?: string
@@ -48,10 +52,12 @@ export interface Numbers<N> {
   readonly remedy?: string
 }
 
-/** A number type that has all optional members, as the built-in types do. */
+/**
+ * A number type for counters (`Numbers`) with all optional members, such as `integer` or `bigint`.
+ */
 export type Whole<N> = Required<Numbers<N>>
 
-/** Integers within ±(2⁵³ − 1), the default number type. */
+/** The default number type of counters: whole numbers within ±(2⁵³ − 1). */
 export const integer: Whole<number> = {
   name: '',
   zero: 0,

@@ -60,14 +60,17 @@ export class KeyCheck {
   }
 }
 
-/** The kind and name of a change. */
+/** The argument of your `read` permission function: the data type (`kind`) and name of a value. */
 export type Place = { kind: string; name: string }
 
-/** What a client wants to write. The change of a host or of a page with a store has no such field. */
+/**
+ * The details that your `write` permission function gets when a client (`pull-gossip/client`)
+ * writes. For a peer with a store of its own, these fields are missing.
+ */
 export type Content = {
   /** What a client adds to a counter; negative for a decrement. */
   amount?: number | undefined
-  /** What a client writes to a register. The field is there, and undefined, if it clears it. */
+  /** What a client writes to a register. For `clear()`, the field is present but undefined. */
   value?: Json | undefined
   /** `'add'` or `'remove'` for an element of a set; `'delete'` if a client deletes the name. */
   action?: 'add' | 'remove' | 'delete' | undefined
@@ -77,30 +80,40 @@ export type Content = {
   expire?: number | 'never' | undefined
 }
 
-/** A write that the right `write` is asked about. */
+/**
+ * The argument of your `write` permission function: which name a peer wants to write, and how. The
+ * functions `sets`, `expire` and `delete` get it too.
+ */
 export type Write = Place & Content & {
   /**
-   * The host that made the change, also if the peer only relays it. For the write of a client it is
-   * the peer that brings the write.
+   * The name of the host that originally made the change, even if another peer forwards it. For a
+   * client's write, it is `'client'`, or the name of the server that forwards the write.
    */
   author: string
 }
 
 /**
- * The rights of a peer. A right that is left out is granted, except for `server`, `sets`, `expire`
- * and `delete`.
+ * What a peer may do, as your `authorize` function returns it. **A permission that you leave out is
+ * granted**, except for `server`, `sets`, `expire` and `delete`, which have their own defaults.
  */
 export type Rights = {
-  /** What the peer may read: everything, nothing, or some names. */
+  /** Whether the peer receives data. A function decides for each name. Default true. */
   read?: boolean | ((place: Place) => boolean) | undefined
-  /** What the peer may write. */
+  /**
+   * Whether the peer may write. A function decides for each write. A forbidden write is refused,
+   * and the peer stays connected. Default true.
+   */
   write?: boolean | ((write: Write) => boolean) | undefined
-  /** The other hosts whose changes the peer may relay: all, none, or some. */
+  /**
+   * Whether the peer may forward other hosts' changes. An array or a function selects those hosts.
+   * Unless the store is signed, a peer can forge what it may forward. Default true.
+   */
   relay?: boolean | readonly string[] | ((host: string) => boolean) | undefined
   /**
-   * Whether the peer may send packets and questions to this node. A function gets the packet's
-   * channel, or null for `node.send` and `node.ask`. A forbidden packet ends the link with
-   * `ERR_RIGHT`. The peer may always answer this node's questions.
+   * Whether the peer may send direct messages to this node, as with `node.send` and `node.ask`. A
+   * function gets the message's channel, which is null for those two calls. A forbidden message
+   * ends the connection with `ERR_RIGHT`. The peer may always answer this node's `ask`. Default
+   * true.
    */
   packets?: boolean | ((channel: string | null) => boolean) | undefined
   /**
@@ -109,13 +122,14 @@ export type Rights = {
    * the network has a `key`; true for all others.
    */
   server?: boolean | undefined
-  /** Whether a client may add elements to sets, and remove them. Default: false. */
+  /** Whether a client (`pull-gossip/client`) may add and remove set elements. Default false. */
   sets?: boolean | ((write: Write) => boolean) | undefined
-  /** Whether a client may give its writes an expiry. Default: false. */
+  /** Whether a client (`pull-gossip/client`) may give its writes an expiry. Default false. */
   expire?: boolean | ((write: Write) => boolean) | undefined
   /**
-   * Whether a client may delete a name, or make a lasting name expire. Default: false. If given, it
-   * also decides the deletions of a peer with a store whose right `relay` is restricted.
+   * Whether a client (`pull-gossip/client`) may delete a name, or give an expiry to an existing
+   * name that has none. Default false. A peer with a store of its own needs only `write` to delete,
+   * unless you set this and also restrict its `relay`.
    */
   delete?: boolean | ((write: Write) => boolean) | undefined
 }

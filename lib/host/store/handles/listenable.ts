@@ -11,9 +11,12 @@ import type { BasicStore } from '../basic-store.js'
 import { keyOf } from '../listeners.js'
 import type { Ending, ValueListener } from '../listeners.js'
 
-/** The result of a read: the local value, and whether this host is in sync. */
+/** The result of a read or a write: the value at this host, and whether this host is in sync. */
 export type Reading<Value> = {
-  /** Whether every expected host is connected, responsive and in sync. */
+  /**
+   * Whether this host is connected to, and in sync with, all the hosts that it expects. If it is
+   * false, the value may be out of date. It is always true if no host is expected.
+   */
   coherent: boolean
   /** The value as known to this host. */
   value: Value
@@ -29,7 +32,7 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
   declare private watched?: { subscribe: (listener: () => void) => () => void; last?: Value }
 
   constructor(
-    /** The name for which this handle was created. */
+    /** The name of this value, such as `'calls'` for `store.counter('calls')`. */
     readonly name: string,
     protected readonly kind: K,
     protected readonly store: BasicStore
@@ -40,7 +43,10 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
   /** The value, as known to this host. */
   abstract get value(): Value
 
-  /** The value before any write. `useValue` of `pull-gossip/react` renders it on a server. */
+  /**
+   * The value before any write. `useValue` of `pull-gossip/react` uses it for server-side
+   * rendering.
+   */
   abstract get initial(): Value
 
   /** @internal */
@@ -59,10 +65,11 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
   }
 
   /**
-   * Calls `listener` with the value after each local or remote change, once for all changes of one
-   * turn. The subscription ends when the store closes, or with `off` on any handle of this name.
+   * Calls `listener` with the new value after this host or a peer has changed it. Several changes
+   * in one turn of the event loop cause one call. To stop, call `off`, or close the store.
    *
-   * @throws GossipError `ERR_OPTION` for another event, or if `listener` is not a function.
+   * @throws GossipError `ERR_OPTION` if the event is not `'change'`, or `listener` is not a
+   * function.
    */
   on(event: 'change', listener: ValueListener<Value>): this {
     check('the event of a name', change, event)
@@ -70,7 +77,7 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
     return this
   }
 
-  /** Removes a listener. */
+  /** Removes a listener that was added for this name with `on`. */
   off(event: 'change', listener: ValueListener<Value>): this {
     check('the event of a name', change, event)
     this.store.valueListeners.remove(this.key, listener)
@@ -78,8 +85,8 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
   }
 
   /**
-   * Like `on`, as an async iterator that yields the newest value. It ends when `signal` is aborted
-   * or the store closes.
+   * Returns an async iterator that gives the new value after each change. A slow loop skips to the
+   * newest value. It ends when `signal` is aborted or the store closes.
    */
   changes(options: Ending = {}): AsyncGenerator<Value, void, undefined> {
     checkOptions(options, { signal: abortSignal }, 'changes')
@@ -87,13 +94,13 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
   }
 
   /**
-   * Adds a listener that is called without arguments when the value may have changed, and returns a
-   * function that removes it. After a local write, the listener runs before the write returns.
-   * After remote changes and after the expiry, it runs once for each turn.
+   * Calls a listener, without arguments, whenever the value may have changed. Returns a function
+   * that unsubscribes. After a local write, the listener runs before the write returns. After a
+   * peer's write or an expiry, it runs at most once in each turn of the event loop.
    *
-   * It needs no `this`, and is the same function each time. From its first use, this handle's
-   * `value` is the same object until it changes, so do not modify that object. This is what React
-   * needs: `useSyncExternalStore(handle.subscribe, () => handle.value)`.
+   * It is made for UI frameworks: `useSyncExternalStore(counter.subscribe, () => counter.value)`.
+   * Once you have used `subscribe`, `value` stays the same object until it changes, so do not
+   * modify that object.
    *
    * @throws GossipError `ERR_OPTION` if `listener` is not a function.
    */

@@ -13,24 +13,24 @@ import { Handle } from './handle.js'
 import type { WriteOptions } from './handle.js'
 import type { Reading } from './listenable.js'
 
-/**
- * A type guard for a register's JSON values. It is declared as a method, so that guards with
- * narrower parameters are accepted.
- */
+// It is declared as a method, so that guards with narrower parameters are accepted.
+/** A synchronous type guard for a register's values: `store.register(name, { check })`. */
 export type Check<T> = { check(value: unknown): value is T }['check']
 
 /** The options of `store.register`. */
 export type RegisterOptions<T> = WriteOptions & {
-  /** A type guard. Values that it rejects read as undefined, and cannot be written. */
+  /**
+   * A type guard that validates the register's values. Writing a value that fails it throws
+   * `ERR_OPTION`. If a peer has written such a value, the register reads as undefined.
+   */
   check?: Check<T> | undefined
 }
 
 /**
- * A handle on one register. Creating it writes nothing.
+ * One JSON value that every host can overwrite. Get it with `store.register(name)`.
  *
- * The last write wins, by hybrid logical clocks. If a host has seen a write, its own next write
- * always counts as later. Of two concurrent writes, the one with the later clock wins at every
- * host.
+ * The last writer wins, and replaces the whole value. A write always wins against those that its
+ * host had already seen. Between concurrent writes, the hosts' clocks decide.
  */
 export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
   private readonly guard: Check<T> | undefined
@@ -46,8 +46,9 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
   }
 
   /**
-   * A fresh copy of the latest value. Undefined if there is none, it was cleared, or `check`
-   * rejects it. Once `subscribe` was used, it is the same copy until the value changes.
+   * A copy of the latest value that this host knows. Undefined if the register was never written,
+   * was cleared, or holds a value that fails `check`. Once you have used `subscribe`, you get the
+   * same copy until the value changes.
    *
    * Throws if `check` throws.
    */
@@ -57,10 +58,14 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
   }
 
   /**
-   * Writes a JSON value of at most `bodyBytesMax` bytes and `depthMax` levels.
+   * Replaces the value, and returns `{ coherent, value }`. The value must be JSON, of at most
+   * `bodyBytesMax` bytes (default 16 kB) and `depthMax` levels (default 64).
    *
-   * @throws GossipError `ERR_OPTION` for any other value, or if `check` rejects it; `ERR_EXPIRED`,
-   * `ERR_FULL`, `ERR_DISK`, `ERR_CLOSED`.
+   * Overwriting does not erase a value that another host wrote, or that this host wrote before a
+   * restart without a journal. It is still sent to new peers. To erase it, use `store.delete`.
+   *
+   * @throws GossipError `ERR_OPTION` if the value is too large, fails `check`, or is not JSON, such
+   * as `undefined` or a `Date`; `ERR_EXPIRED`, `ERR_FULL`, `ERR_DISK` or `ERR_CLOSED`.
    */
   write(value: T, options?: WriteOptions): Reading<T | undefined> {
     if (this.guard?.(value) === false) throw this.misuse(`cannot hold ${shown(value)}: its check rejects that value`)
@@ -72,8 +77,13 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
   }
 
   /**
-   * Removes the value; a later write still wins. Writes nothing if there is no value. Throws like
-   * `write`.
+   * Makes the register read as undefined at all hosts, until a later write.
+   *
+   * **Clearing does not erase a value that another host wrote**, or that this host wrote before a
+   * restart without a journal. That value stays stored, and is still sent to new peers. To erase
+   * it, call `store.delete({ kind: 'register', name })`.
+   *
+   * @throws GossipError `ERR_EXPIRED`, `ERR_FULL`, `ERR_DISK` or `ERR_CLOSED`.
    */
   clear(options?: WriteOptions): Reading<T | undefined> {
     const until = this.beginWrite(options)
