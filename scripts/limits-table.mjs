@@ -13,23 +13,33 @@ import { renewed } from './page.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 
-/** The first paragraph of the comment above each bound of the interface, on one line. Further ones are for maintainers. */
-function reasons(path) {
+const units = { KiB: 2 ** 10, MiB: 2 ** 20 }
+
+/** The comment above each limit of the interface. */
+function commentsOf(path) {
   const source = readFileSync(root + path, 'utf8')
   const body = /export (?:interface Limits|type OwnRoomLimits =) \{\n(.*?)\n\}/s.exec(source)?.[1] ?? ''
-  return new Map([...body.matchAll(/\/\*\*(.*?)\*\/\s*(\w+): number/gs)].map(([, text, name]) => [name, firstParagraph(text)]))
+  return new Map([...body.matchAll(/\/\*\*(.*?)\*\/\s*(\w+): number/gs)].map(([, text, name]) => [name, text]))
 }
 
 function firstParagraph(comment) {
   return comment.split(/\n\s*\*\n/)[0].replace(/\n\s*\*/g, ' ').replace(/\s+/g, ' ').trim()
 }
 
+/** Throws if a comment names a default in digits, and the code has another. */
+function checkDefault(name, comment, value) {
+  const [, digits, unit] = /Default: ([\d,]*\d)(?: (KiB|MiB))?/.exec(comment) ?? []
+  if (digits === undefined || digits.replaceAll(',', '') * (units[unit] ?? 1) === value) return
+  throw new Error(`the default of ${name} is ${value}, but its comment names another.`)
+}
+
 function table(path, defaults) {
-  const known = reasons(path)
+  const comments = commentsOf(path)
   const rows = Object.entries(defaults).map(([name, value]) => {
-    const reason = known.get(name)
-    if (reason === undefined) throw new Error(`${path} says nothing about ${name}.`)
-    return `| \`${name}\` | ${value.toLocaleString('en-US')} | ${reason.replaceAll('|', '\\|')} |`
+    const comment = comments.get(name)
+    if (comment === undefined) throw new Error(`${path} says nothing about ${name}.`)
+    checkDefault(name, comment, value)
+    return `| \`${name}\` | ${value.toLocaleString('en-US')} | ${firstParagraph(comment).replaceAll('|', '\\|')} |`
   })
   return ['| limit | default | |', '|---|---:|---|', ...rows].join('\n')
 }
