@@ -15,6 +15,9 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 /** More than fixes of bugs take, and less than a part takes that gets into every page by mistake. */
 const tolerance = 0.1
 
+/** `createStore` is the one name that the table has from two entries. This is the main entry's. */
+const mainStore = 'createStore as mainStore'
+
 /** The sources of the names that do not come from `pull-gossip/browser`. */
 const sources = {
   register: 'host/store/handles/index',
@@ -22,6 +25,7 @@ const sources = {
   createClient: 'client/index',
   createRooms: 'rooms/page/index',
   allParts: 'rooms/page/index',
+  [mainStore]: '../index',
   takeover: 'rooms/page/index',
   createGroups: 'groups/page/index',
   openGroup: 'private/index'
@@ -47,14 +51,14 @@ const [mode] = process.argv.slice(2)
 if (mode !== undefined && mode !== '--check') throw new Error(`there is no option ${mode}; there is --check.`)
 
 for (const [file, line] of [
-  ['docs/reference/bundle-size.md', /^\| (`(?:create|keep).*`) \| (\d+) \|$/gm],
+  ['docs/reference/bundle-size.md', /^\| (`(?:create|keep).*`) \| (\d+) \| (.*) \|$/gm],
   ['README.md', /^\| what a page loads with (`create\w+`), gzipped \| (\d+) kB \|$/gm]
 ]) {
   let text = readFileSync(root + file, 'utf8')
   const lines = [...text.matchAll(line)]
   if (lines.length === 0) throw new Error(`${file} has no line with the size of a page.`)
-  for (const [whole, imported, kB] of lines) {
-    const bytes = await sizeOf(imported.replaceAll('`', '').split(', '))
+  for (const [whole, imported, kB, entry] of lines) {
+    const bytes = await sizeOf(entry === '`pull-gossip`' ? [mainStore] : imported.replaceAll('`', '').split(', '))
     console.log(`${file}: ${imported}: ${kB} kB, measured ${bytes} bytes`)
     text = text.replace(whole, whole.replace(/\d+(?=\D*$)/, Math.round(bytes / 1_000)))
     if (mode === '--check' && Math.abs(bytes / (kB * 1_000) - 1) > tolerance) {

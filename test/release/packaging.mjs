@@ -185,7 +185,7 @@ function checkNames(esm, cjs) {
 /** Bundles a page in the project, and compares its size with the docs. Bundlers leave out unused files only where the nearest package.json allows it. */
 function checkPageSize(project) {
   const docs = readFileSync(join(root, 'docs/reference/bundle-size.md'), 'utf8')
-  const kB = Number(/^\| `createNode` \| (\d+) \|$/m.exec(docs)?.[1])
+  const kB = Number(/^\| `createNode` \| (\d+) \|/m.exec(docs)?.[1])
   const stdin = { contents: "export { createNode } from 'pull-gossip/browser'", resolveDir: project }
   const { outputFiles: [page] } = buildSync({ stdin, bundle: true, minify: true, format: 'esm', write: false })
   const { length } = gzipSync(page.contents, { level: 9 })
