@@ -5,7 +5,7 @@
 /** The folder of the package. This file runs from bench/, and compiled from bench/out/. */
 export const root = new URL(import.meta.url.endsWith('.ts') ? '../' : '../../', import.meta.url)
 
-/** One entry of this package, or of the one in `folder`, such as `node`. The caller names its type by the sources. */
-export async function built<Entry>(entry: string, folder = root): Promise<Entry> {
-  return await import(new URL(`dist/node/${entry}.js`, folder).href) as Entry
+/** One entry of this package, such as `node`. The caller names its type by the sources. */
+export async function built<Entry>(entry: string): Promise<Entry> {
+  return await import(new URL(`dist/node/${entry}.js`, root).href) as Entry
 }

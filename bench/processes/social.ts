@@ -3,7 +3,6 @@
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import type * as Main from '../../index.js'
 import type * as Journals from '../../lib/journal/index.js'
 import type * as Nodes from '../../lib/node/index.js'
@@ -20,12 +19,11 @@ export type SchemaChoice = 'none' | 'zod' | 'asStored'
 type Keys = Awaited<ReturnType<typeof Signed.createKeys>>
 type Post = { text: string; at: number; parent?: string; tags?: string[] }
 
-const [folder = '', packageFolder = ''] = process.argv.slice(2)
-const root = pathToFileURL(`${packageFolder}/`)
-const { createStore, link } = await built<typeof Main>('index', root)
-const { openJournal } = await built<typeof Journals>('journal', root)
-const { records, asStored } = await built<typeof Records>('records', root)
-const { createKeys, signed } = await built<typeof Signed>('signed', root)
+const [folder = ''] = process.argv.slice(2)
+const { createStore, link } = await built<typeof Main>('index')
+const { openJournal } = await built<typeof Journals>('journal')
+const { records, asStored } = await built<typeof Records>('records')
+const { createKeys, signed } = await built<typeof Signed>('signed')
 
 const [journal, keysFile, net] = [join(folder, 'journal'), join(folder, 'keys.json'), 'social']
 /** Acknowledgements come at once, so that 300 authors do not wait for them in turn. */
@@ -120,12 +118,12 @@ const deeds = {
   },
 
   async listen(): Promise<Pub> {
-    const { createNode } = await built<typeof Nodes>('node', root)
+    const { createNode } = await built<typeof Nodes>('node')
     const { keys, options } = await readKeys()
     const node = createNode({ ...options, journal, listen: 'ws://127.0.0.1:0' })
     await node.ready()
     const { cells } = node.store.statistics()
-    return { url: node.info() ?? '', net, cells, keys: keys[0], identities: keys.map(({ id }) => id) }
+    return { url: node.info() ?? '', net, cells, keys: keys[0] }
   }
 }
 

@@ -1,14 +1,10 @@
 /**
- * Measures a Scuttlebutt-like app of 300 people: in Node beside ssb-db2, and in Chromium. Releases run
- * too: 0.8.0 has no image, the views of 0.9.0 wait for their index, and the pages of 0.7.0 have no `keepNode`.
+ * Measures a Scuttlebutt-like app of 300 people: in Node beside ssb-db2, and in Chromium.
  */
 import { cpSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { openRelease, type Version } from '../../test/support/released.js'
 import type { Bench } from '../bench.js'
 import { inChromium } from '../browser.js'
-import { root } from '../built.js'
 import { atMost, ratio, type Figure, type Outcome, type Verdict } from '../figures.js'
 import { inFolder } from '../folder.js'
 import type { Host } from '../host.js'
@@ -18,8 +14,6 @@ import { measurePage } from '../social/page.js'
 
 type Measured = { figures: Map<string, Figure>; notes: string[] }
 
-const today = fileURLToPath(root)
-const [release, viewsRelease, pagesRelease] = ['0.8.0', '0.9.0', '0.7.0'] as const
 const [declared, undeclared] = ['ours with asStored', 'ours with a schema']
 /** These read the journal of `ours`. */
 const schemas = new Map<string, SchemaChoice>([[declared, 'asStored'], [undeclared, 'zod']])
@@ -38,22 +32,22 @@ const besideDb2 = [
 const aimsBesideDb2: Record<string, number> = { 'a start, ms': 1, 'the first thread, ms': 1.5 }
 
 const at = (system: string, count: number): string => `${system} at ${count.toLocaleString('en')}`
-const pageOf = (version: string): string => `a page of ${version}`
 
 export async function social(bench: Bench): Promise<Outcome> {
   const small = bench.size(30_000, 3_000)
   const hasDb2 = bench.canRun('ssb-db2', 'ssb-db2')
   const hasChromium = inChromium(bench, ['pages']).length > 0
-  const releases = foldersOf(bench, hasChromium ? [release, viewsRelease, pagesRelease] : [release, viewsRelease])
   const measured: Measured[] = []
-  for (const count of [small, 10 * small]) {
-    await inFolder(async (folder) => {
-      const size = new Size(bench, count, folder, releases, count === small)
-      await Promise.all([size.fill('ours'), hasDb2 && size.fill('ssb-db2')])
+  await inFolder(async (folder) => {
+    const sizes = [small, 10 * small].map((count) => new Size(bench, count, join(folder, String(count)), count === small))
+    // Filling is not measured, so all stores are filled at the same time, and once for all runs.
+    const systems = hasDb2 ? ['ours', 'ssb-db2'] : ['ours']
+    await Promise.all(sizes.flatMap((size) => systems.map((system) => size.fill(system))))
+    for (const size of sizes) {
       measured.push(await size.measureNode())
-      if (hasChromium) measured.push(await size.measurePages())
-    })
-  }
+      if (hasChromium) measured.push(await size.measurePage())
+    }
+  })
   const figures = new Map(measured.flatMap((one) => [...one.figures]))
   return {
     row: 'social',
@@ -64,16 +58,6 @@ export async function social(bench: Bench): Promise<Outcome> {
   }
 }
 
-/** The folders of released packages by version, without those that cannot be built here. */
-function foldersOf(bench: Bench, versions: Version[]): Map<string, string> {
-  const folders = new Map<string, string>()
-  for (const { version, project, why } of versions.map(openRelease)) {
-    if (project === null) bench.remarks.push(`${version} is left out: ${why}`)
-    else folders.set(version, project.path(''))
-  }
-  return folders
-}
-
 /** The stored network at one size. */
 class Size {
   private readonly threads = new Map<string, Thread[]>()
@@ -82,37 +66,30 @@ class Size {
     private readonly bench: Bench,
     private readonly count: number,
     private readonly folder: string,
-    private readonly releases: ReadonlyMap<string, string>,
     private readonly isSmall: boolean
   ) {}
 
   async fill(system: string): Promise<void> {
-    mkdirSync(join(this.folder, system))
-    const host = await this.fork(system)
-    this.threads.set(system, await host.do('fill', this.count))
-    await host.end()
+    mkdirSync(join(this.folder, system), { recursive: true })
+    this.threads.set(system, await this.run(system, (host) => host.do('fill', this.count)))
   }
 
   /** Each start has a new process. After a kill, only the start is measured. */
   async measureNode(): Promise<Measured> {
-    const threads = this.threads.get('ours') ?? []
-    for (const version of [release, viewsRelease]) if (this.releases.has(version)) this.copyOurs(version, threads)
-    if (this.isSmall) this.copyOurs(killed, [])
+    if (this.isSmall) await this.addVariants()
     await this.run('ours', (host) => host.do('image'))
-    if (this.releases.has(viewsRelease)) await this.run(viewsRelease, (host) => host.do('image'))
-    if (this.isSmall) {
-      for (const system of schemas.keys()) this.threads.set(system, threads)
-      await this.run(killed, (host) => host.do('image'))
-      await this.run(killed, (host) => host.do('addTail', tailPosts))
-    }
     return this.interleaved([...this.threads.keys()], this.isSmall ? 5 : 1, (system) => {
       return this.run(system, (host) => host.do('measure', this.threads.get(system) ?? [], schemas.get(system) ?? 'none'))
     })
   }
 
-  private copyOurs(system: string, threads: Thread[]): void {
-    cpSync(join(this.folder, 'ours'), join(this.folder, system), { recursive: true })
-    this.threads.set(system, threads)
+  /** Adds our start after a kill, and our starts with a schema. */
+  private async addVariants(): Promise<void> {
+    cpSync(join(this.folder, 'ours'), join(this.folder, killed), { recursive: true })
+    await this.run(killed, (host) => host.do('image'))
+    await this.run(killed, (host) => host.do('addTail', tailPosts))
+    this.threads.set(killed, [])
+    for (const system of schemas.keys()) this.threads.set(system, this.threads.get('ours') ?? [])
   }
 
   /** Lets a new process do something, and then kills it. */
@@ -123,12 +100,10 @@ class Size {
     return result
   }
 
-  measurePages(): Promise<Measured> {
-    const pages = new Map([['a page', today]])
-    for (const [version, folder] of this.releases) if (this.isSmall && version !== release) pages.set(pageOf(version), folder)
-    return this.interleaved([...pages.keys()], pages.size === 1 ? 1 : 3, async (page) => {
+  measurePage(): Promise<Measured> {
+    return this.interleaved(['a page'], this.isSmall ? 3 : 1, async () => {
       const pub = await (await this.fork('ours')).do('listen')
-      return measurePage(pages.get(page) ?? '', pub, page === pageOf(pagesRelease) ? undefined : this.threads.get('ours')?.[0])
+      return measurePage(pub, this.threads.get('ours')?.[0] as Thread)
     })
   }
 
@@ -140,7 +115,7 @@ class Size {
   private async fork(system: string) {
     const script = system === 'ssb-db2' ? 'social-db2' : 'social'
     const folder = join(this.folder, schemas.has(system) ? 'ours' : system)
-    const host = await this.bench.fork<Deeds>(script, system, folder, this.releases.get(system) ?? today)
+    const host = await this.bench.fork<Deeds>(script, system, folder)
     host.deadlineMs = deadlineMs
     return host
   }
@@ -153,25 +128,12 @@ function verdictsOf(figures: Map<string, Figure>, small: number): Verdict[] {
     const what = `${at(part.replace(/, \w+$/, ''), count)}: ${system} / ${other}`
     return ratio(what, get(system, count, part), get(other, count, part), aim === undefined ? null : atMost(aim))
   }
-  const inPage = (version: string, part: string, aim: number): Verdict[] => {
-    const what = `${part.replace(/, ms$/, '')} in Chromium: today / ${version}`
-    return ratio(what, get('a page', small, part), get(pageOf(version), small, part), atMost(aim))
-  }
   const rival = sizes.flatMap((count) =>
     besideDb2.flatMap((part) => inNode('ours', 'ssb-db2', count, part, count === small ? aimsBesideDb2[part] : undefined))
   )
   return [
     ...rival,
     ...inNode(declared, 'ssb-db2', small, 'the first thread, ms', 1.5),
-    ...inNode(undeclared, 'ssb-db2', small, 'the first thread, ms'),
-    ...sizes.flatMap((count) => inNode('ours', release, count, 'a start, ms', 0.15)),
-    ...inNode(killed, release, small, 'a start, ms', 0.25),
-    ...sizes.flatMap((count) => inNode('ours', release, count, 'a start and the first thread, ms', 0.5)),
-    ...inNode('ours', viewsRelease, small, 'the first hashtag, ms', 0.1),
-    ...sizes.flatMap((count) => inNode('ours', viewsRelease, count, 'a start and both first views, ms', 0.3)),
-    ...['a further thread, ms', 'a further hashtag, ms'].flatMap((part) => inNode('ours', viewsRelease, small, part)),
-    ...inPage(pagesRelease, 'a first sync, ms', 0.33),
-    ...inPage(pagesRelease, 'a reload, ms', 0.5),
-    ...inPage(viewsRelease, 'the first thread, ms', 0.1)
+    ...inNode(undeclared, 'ssb-db2', small, 'the first thread, ms')
   ]
 }

@@ -1,38 +1,28 @@
 /**
  * Measures a page in Chromium that fetches the network of the row `social`, and reloads it offline.
  */
-import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { browse } from '../browser.js'
+import { root } from '../built.js'
 import { screen, type Thread } from './network.js'
 
 /** A running pub. The page is a new device of the person with these `keys`. */
-export type Pub = { url: string; net: string; cells: number; keys: object; identities: string[] }
-
-/** Each defines `open(options)`, which resolves with the store. 0.7.0 has neither `keepNode` nor a follow graph. */
-const openings = {
-  today: `
-    const graph = Signed.followGraph({ hops: 2 })
-    const open = (options) => new Promise((resolve) => {
-      const tab = Browser.keepNode('social', async () => ({ ...options, signed: await Signed.signed({ keys: pub.keys, follow: graph }) }))
-      tab.subscribe(() => tab.value && graph.ready.then(() => resolve(tab.value.store)))
-    })`,
-  released: `
-    async function open(options) {
-      const signed = await Signed.signed({ keys: pub.keys, follow: pub.identities })
-      return Browser.createNode({ ...options, signed, journal: await Browser.openJournal('social') }).store
-    }`
-}
+export type Pub = { url: string; net: string; cells: number; keys: object }
 
 /** Defines `sync()`, `reload()` and `read(thread)`. They reject if the page lacks anything. */
-function scriptOf(packageFolder: string, opening: string, pub: Pub): string {
-  const entry = (path: string): string => JSON.stringify(join(packageFolder, 'dist/esm/lib', path, 'index.js'))
+function scriptOf(pub: Pub): string {
+  const entry = (path: string): string => JSON.stringify(fileURLToPath(new URL(`dist/esm/lib/${path}/index.js`, root)))
   return `
     import * as Browser from ${entry('node/browser')}
     import * as Signed from ${entry('signed')}
     import { register, set } from ${entry('host/store/handles')}
     import { records } from ${entry('records')}
     const pub = ${JSON.stringify(pub)}
-    ${opening}
+    const graph = Signed.followGraph({ hops: 2 })
+    const open = (options) => new Promise((resolve) => {
+      const tab = Browser.keepNode('social', async () => ({ ...options, signed: await Signed.signed({ keys: pub.keys, follow: graph }) }))
+      tab.subscribe(() => tab.value && graph.ready.then(() => resolve(tab.value.store)))
+    })
     const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms))
     function check(what, found, wanted) {
       if (found !== wanted) throw new Error('the page has ' + found + ' ' + what + ' instead of ' + wanted)
@@ -69,15 +59,14 @@ function scriptOf(packageFolder: string, opening: string, pub: Pub): string {
     }`
 }
 
-/** With a thread, the page has `keepNode`, and a last visit opens that thread and a hashtag, and builds their indexes. */
-export function measurePage(packageFolder: string, pub: Pub, thread: Thread | undefined): Promise<Record<string, number>> {
-  const script = scriptOf(packageFolder, thread === undefined ? openings.released : openings.today, pub)
+/** Measures three visits. The last one opens the thread and a hashtag, and builds their indexes. */
+export function measurePage(pub: Pub, thread: Thread): Promise<Record<string, number>> {
+  const script = scriptOf(pub)
   const site = { script, accept: () => {}, close: () => {} } // The page dials the pub itself.
   return browse(() => Promise.resolve(site), async (visit, weigh) => {
     const synced = await visit('sync()')
     const reloaded = await visit('reload()')
     const figures = { 'a first sync, ms': synced.cpuMs, 'a reload, ms': reloaded.cpuMs }
-    if (thread === undefined) return figures
     const { cpuMs, marks: [before, after] } = await visit(`read(${JSON.stringify(thread)})`)
     const views = {
       'the first thread, ms': (after?.pageCpuMs ?? NaN) - (before?.pageCpuMs ?? NaN),
