@@ -1,27 +1,37 @@
 /**
  * Selects the figures that users plan with, as the tables of docs/reference/benchmarks.md and docs/recipes/accounts.md.
  */
-import { median } from './figures.js'
+import type { Figure } from './figures.js'
 import type { Result } from './results.js'
-import { shown } from './table.js'
+import { medianText, runsText } from './rounded.js'
 
 /** One line of the table. `ours` and the values of `others` are subjects of figures in `row`. */
 type Line = { what: string; row: string; unit: string; ours: string; others?: Record<string, string> }
 
-const lines: readonly Line[] = [
+/** The figures of a line that were measured. */
+type Planned = { ours: Figure; others: Map<string, Figure> }
+
+const hosts: readonly Line[] = [
   {
-    what: 'Changes from one host to another: 300,000 different counters, until the writer knows that all arrived',
+    what: 'Changes of different counters, from one host to another, until the writer knows that all have arrived',
     row: 'store',
     unit: 'a second',
     ours: 'ours',
-    others: { yjs: 'yjs', NATS: 'NATS', 'msgpackr, which stores nothing,': 'msgpackr' }
+    others: {
+      Yjs: 'yjs',
+      Loro: 'Loro',
+      scuttlebutt: 'scuttlebutt',
+      TinyBase: 'TinyBase',
+      NATS: 'NATS',
+      'msgpackr, which stores nothing,': 'msgpackr'
+    }
   },
   {
     what: 'Writes of eight hosts together, at full speed, each delivered to all',
     row: 'saturated',
     unit: 'a second',
     ours: 'ours',
-    others: { scuttlebutt: 'scuttlebutt' }
+    others: { 'epidemic-broadcast-trees': 'EBT', scuttlebutt: 'scuttlebutt' }
   },
   {
     what: 'Delay of one change in a quiet network, from the write to the listener at a peer; median',
@@ -38,6 +48,16 @@ const lines: readonly Line[] = [
     ours: 'ours, 8 hosts: a write after half are killed, ms',
     others: { NATS: 'NATS, 8 hosts: a write after half are killed, ms' }
   },
+  {
+    what: 'Signed changes in bulk, counting the CPU of the author and the reader',
+    row: 'signed',
+    unit: 'a CPU second',
+    ours: 'ours: in bulk',
+    others: { 'pull-gossip without signatures': 'ours, unsigned: in bulk', 'ssb-db2': 'ssb-db2 with ssb-ebt: in bulk' }
+  }
+]
+
+const servers: readonly Line[] = [
   {
     what: 'One hit of a rate limit that two processes share; median',
     row: 'plugs',
@@ -72,6 +92,23 @@ const lines: readonly Line[] = [
     ours: 'ours: 10,000 clients, ms until the last has one change',
     others: { 'Socket.IO': 'socket.io: 10,000 clients, ms until the last has one change' }
   },
+  {
+    what: 'CPU of a host with 1,000 idle peers',
+    row: 'peers',
+    unit: 'ms a second',
+    ours: 'ours',
+    others: { NATS: 'NATS', Redis: 'Redis' }
+  },
+  {
+    what: 'Start of the CLI, until its first answer',
+    row: 'start',
+    unit: 'ms',
+    ours: 'ours: until its first answer',
+    others: { NATS: 'NATS: until its first answer', Redis: 'Redis: until its first answer' }
+  }
+]
+
+const disks: readonly Line[] = [
   ...ofRestart('a million counters', '1,000,000 counters'),
   ...ofRestart('30,000 sessions of 2 kB', '30,000 sessions of 2 kB'),
   ...ofPeaks('a million counters', '1,000,000 counters'),
@@ -82,14 +119,10 @@ const lines: readonly Line[] = [
     unit: 'µs',
     ours: 'ours: 2 kB, two copies',
     others: { Redis: 'Redis: 2 kB, two copies' }
-  },
-  {
-    what: 'CPU of a host with 1,000 idle peers',
-    row: 'peers',
-    unit: 'ms a second',
-    ours: 'ours',
-    others: { NATS: 'NATS', Redis: 'Redis' }
-  },
+  }
+]
+
+const pubs: readonly Line[] = [
   ofPub('CPU of a pub for a message, with its heartbeats: 600 users in groups of four', 'ms', '600', 'a message, ms of CPU'),
   ofPub('The same with 6,000 users', 'ms', '6,000', 'a message, ms of CPU'),
   ofPub('CPU of a saturated pub for a message: 600 users', 'ms', '600', 'a message at saturation, ms of CPU'),
@@ -98,19 +131,42 @@ const lines: readonly Line[] = [
   ofPub('Heap of that pub for a user', 'kB', '6,000', 'a user, kB'),
   ofPub('Heap of that pub for an empty room in memory', 'kB', '6,000', 'a loaded room, kB'),
   {
+    what: 'CPU of a sender, a pub and a receiver together, for a short message in a private group',
+    row: 'private',
+    unit: 'µs',
+    ours: 'ours: a group, µs of CPU one at a time',
+    others: { 'three plain pull-gossip stores': 'ours: plain, µs of CPU one at a time' }
+  },
+  {
+    what: 'CPU of a server and its database for a message, with rooms in PostgreSQL',
+    row: 'fleet',
+    unit: 'ms',
+    ours: 'PostgreSQL: a message, ms of CPU',
+    others: { "pull-gossip with files and `durable: 'sync'`": 'files: a message, ms of CPU' }
+  }
+]
+
+const lists: readonly Line[] = [
+  {
     what: 'CPU of a browser to fetch, decrypt and store a group of 30,000 messages, under a live query',
     row: 'join',
     unit: 'ms',
     ours: 'a group: join',
-    others: { 'yjs, which encrypts nothing,': 'yjs: join' }
+    others: { 'Yjs, which encrypts nothing,': 'yjs: join' }
   },
-  { what: 'CPU of a browser to reload them', row: 'join', unit: 'ms', ours: 'a group: reload', others: { yjs: 'yjs: reload' } },
   {
-    what: 'CPU of the page until it has the newest 30 of them, with `newestFirst`',
+    what: 'CPU of a browser to reload those messages',
+    row: 'join',
+    unit: 'ms',
+    ours: 'a group: reload',
+    others: { Yjs: 'yjs: reload' }
+  },
+  {
+    what: 'CPU of the page until it has the newest 30 messages, with `newestFirst`',
     row: 'join',
     unit: 'ms',
     ours: 'a group: first screen',
-    others: { yjs: 'yjs: first screen' }
+    others: { Yjs: 'yjs: first screen' }
   },
   { what: 'CPU of a browser to start with 100 groups, and open one', row: 'device', unit: 'ms', ours: '100 groups: ms of CPU' },
   {
@@ -118,8 +174,11 @@ const lines: readonly Line[] = [
     row: 'records',
     unit: 'ms',
     ours: 'ours at 300,000: CPU of the first window, ms',
-    others: { TinyBase: 'TinyBase at 300,000: CPU of the first window, ms', yjs: 'yjs at 300,000: CPU of the first window, ms' }
-  },
+    others: { TinyBase: 'TinyBase at 300,000: CPU of the first window, ms', Yjs: 'yjs at 300,000: CPU of the first window, ms' }
+  }
+]
+
+const social: readonly Line[] = [
   ofSocial('CPU of a start with 30,000 signed items of 300 people, until the newest 20 posts', 'ms', 'a start'),
   {
     what: 'The same after a kill, with 700 posts since the image',
@@ -127,7 +186,6 @@ const lines: readonly Line[] = [
     unit: 'ms',
     ours: 'ours after a kill at 30,000: a start, ms'
   },
-  { what: 'The same in version 0.8.0, which has no image', row: 'social', unit: 'ms', ours: '0.8.0 at 30,000: a start, ms' },
   ofSocial('CPU of the first thread after that start', 'ms', 'the first thread'),
   {
     what: 'The same with a schema and [`asStored`](records.md#the-first-views-of-a-long-list)',
@@ -143,22 +201,24 @@ const lines: readonly Line[] = [
   },
   ofSocial('CPU of a second thread, right after the first', 'ms', 'the second thread'),
   ofSocial('CPU in the background after these threads, which builds our index', 'ms', 'background work for threads'),
-  ofSocial('CPU of a further thread, when that work is done', 'ms', 'a further thread'),
+  ofSocial('CPU of a further thread, once the index is built', 'ms', 'a further thread'),
   ofSocial('CPU of the first hashtag', 'ms', 'the first hashtag'),
   ofSocial('CPU in the background after the first hashtags', 'ms', 'background work for hashtags'),
-  ofSocial('Heap of that process', 'MB', 'heap'),
-  ofSocial('CPU of that start with 300,000 items', 'ms', 'a start', '300,000'),
+  ofSocial('Heap after those threads and hashtags', 'MB', 'heap'),
+  ofSocial('CPU of a start with 300,000 items', 'ms', 'a start', '300,000'),
   ofSocial('CPU of the first thread with 300,000 items', 'ms', 'the first thread', '300,000'),
-  ofSocial('CPU in the background after the first threads', 'ms', 'background work for threads', '300,000'),
-  ofSocial('Heap with 300,000 items', 'MB', 'heap', '300,000'),
-  {
-    what: 'Start of the CLI, until its first answer',
-    row: 'start',
-    unit: 'ms',
-    ours: 'ours: until its first answer',
-    others: { NATS: 'NATS: until its first answer', Redis: 'Redis: until its first answer' }
-  }
+  ofSocial('CPU in the background after the first threads, with 300,000 items', 'ms', 'background work for threads', '300,000'),
+  ofSocial('Heap with 300,000 items', 'MB', 'heap', '300,000')
 ]
+
+const sections = {
+  'Between hosts': hosts,
+  'Servers and their clients': servers,
+  'Restarts and large data': disks,
+  'Pubs and rooms': pubs,
+  'Pages and long lists': lists,
+  'A social app': social
+}
 
 function ofPub(what: string, unit: string, users: string, part: string): Line {
   const subjectOf = (system: string): string => `${users} users: ${system}, ${part}`
@@ -193,30 +253,50 @@ export function capacityOf(results: readonly Result[]): string {
   const result = results.find(({ row }) => row === 'social')
   if (result === undefined) return ''
   const parts = ['a first sync, ms', 'a reload, ms', 'a reload with a thread and a hashtag, ms', 'heap, MB']
-  const counts = ['30,000', '300,000'].filter((count) => figureOf(result, `a page at ${count}: heap, MB`).length > 0)
-  const rows = parts.map((part) => {
-    const cells = counts.map((count) => figureOf(result, `a page at ${count}: ${part}`).join())
-    return `| ${part} | ${cells.join(' | ')} |`
-  })
-  const head = [`| 300 people | ${counts.join(' items | ')} items |`, `|---|${'---|'.repeat(counts.length)}`]
-  return [...head, ...rows, '', `Measured with ${result.machine}.`].join('\n')
+  const figuresOf = (count: string, part: string) =>
+    result.figures.filter(({ subject }) => subject === `a page at ${count}: ${part}`)
+  const counts = ['30,000', '300,000'].filter((count) => figuresOf(count, 'heap, MB').length > 0)
+  const rowOf = (what: string, cellOf: (count: string) => string): string => `| ${what} | ${counts.map(cellOf).join(' | ')} |`
+  return [
+    rowOf('300 people', (count) => `${count} items`),
+    `|---|${'---|'.repeat(counts.length)}`,
+    ...parts.map((part) => rowOf(part, (count) => figuresOf(count, part).map(medianText).join())),
+    rowOf('number of runs', (count) => runsText(figuresOf(count, 'heap, MB'))),
+    '',
+    `Each figure is the median of its runs, with ${result.machine}.`
+  ].join('\n')
 }
 
-/** Returns the table in Markdown, and its machines. A figure that was not measured is left out. */
+/** Returns the tables in Markdown, and their machines. A figure that was not measured is left out. */
 export function planningOf(results: readonly Result[]): string {
-  const machines = new Set<string>()
-  const rows = lines.flatMap(({ what, row, unit, ours, others = {} }) => {
-    const result = results.find((one) => one.row === row)
-    if (result === undefined) return []
-    machines.add(result.machine)
-    const rivals = Object.entries(others).flatMap(([name, subject]) => figureOf(result, subject).map((one) => `${name} ${one}`))
-    return figureOf(result, ours).map((one) => `| ${what} | ${one} ${unit} | ${rivals.join('; ')} | \`${row}\` |`)
-  })
-  const head = ['| what | pull-gossip | others | row |', '|---|---|---|---|']
-  return [...head, ...rows, '', `Measured with ${[...machines].join('; ')}.`].join('\n')
+  const tables = Object.entries(sections).flatMap(([title, lines]) => [
+    `### ${title}`,
+    '',
+    '| what | pull-gossip | compared with | runs | row |',
+    '|---|---|---|---|---|',
+    ...lines.flatMap((line) => textOf(results, line)),
+    ''
+  ])
+  const shown = results.filter(({ row }) => Object.values(sections).flat().some((line) => line.row === row))
+  return [...tables, `Measured with ${[...new Set(shown.map(({ machine }) => machine))].join('; ')}.`].join('\n')
 }
 
-/** Returns the median in two digits, or nothing if the row lacks that figure. */
-function figureOf({ figures }: Result, subject: string): string[] {
-  return figures.filter((one) => one.subject === subject).map(({ runs }) => shown(Number(median(runs).toPrecision(2))))
+/** Returns the figures that the page shows in one line, or nothing if ours was not measured. */
+export function plannedOf(results: readonly Result[], row: string, subject: string): Planned | undefined {
+  const line = Object.values(sections).flat().find((one) => one.row === row && one.ours === subject)
+  const figures = results.find((one) => one.row === row)?.figures ?? []
+  const ours = figures.find((one) => one.subject === subject)
+  if (line === undefined || ours === undefined) return undefined
+  const others = Object.entries(line.others ?? {}).flatMap(([name, other]) => {
+    return figures.filter((one) => one.subject === other).map((figure) => [name, figure] as const)
+  })
+  return { ours, others: new Map(others) }
+}
+
+function textOf(results: readonly Result[], { what, row, unit, ours }: Line): string[] {
+  const planned = plannedOf(results, row, ours)
+  if (planned === undefined) return []
+  const others = [...planned.others].map(([name, figure]) => `${name} ${medianText(figure)}`)
+  const runs = runsText([planned.ours, ...planned.others.values()])
+  return [`| ${what} | ${medianText(planned.ours)} ${unit} | ${others.join('; ')} | ${runs} | \`${row}\` |`]
 }

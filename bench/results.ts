@@ -8,8 +8,9 @@ import { join } from 'node:path'
 import { renewed } from '../scripts/page.js'
 import { chartOf } from './chart.js'
 import type { Outcome } from './figures.js'
+import { headlineOf } from './headline.js'
 import { capacityOf, planningOf } from './planning.js'
-import { headlineOf, ratiosOf } from './scoreboard.js'
+import { hasRivals, ratiosOf } from './scoreboard.js'
 
 /** The outcome of a row, and how it was measured. */
 export type Result = Outcome & { machine: string; isQuick: boolean; seconds?: number }
@@ -34,7 +35,7 @@ export function record(result: Result, order: readonly string[]): void {
 /** Writes the chart, the scoreboard, and the figures of the manual and the README. */
 export function renewDocs(): void {
   const outcomes = readResults()
-  writeFileSync(fileAt('bench.svg'), chartOf(outcomes))
+  writeFileSync(fileAt('bench.svg'), chartOf(outcomes.filter(hasRivals)))
   const parts = {
     ratios: ratiosOf(outcomes),
     planning: planningOf(outcomes),

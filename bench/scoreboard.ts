@@ -1,90 +1,124 @@
 /**
- * Writes the recorded results as Markdown: the tables of scoreboard.md, and the README's figures.
+ * Writes the tables of scoreboard.md. Each of our figures stands beside the same figure of every rival
+ * that has one, so nobody has to remember to list a loss.
  */
-import { holds, type Verdict } from './figures.js'
+import { median, type Figure } from './figures.js'
 import type { Result } from './results.js'
-import { shown } from './table.js'
+import { medianText, ratioOf, ratioText, runsText } from './rounded.js'
 
-/** Finds a ratio to another product. A lower bound, such as raw JSON, is no rival. */
-const rivalPattern = /ours \/ (?!the least|raw JSON|node:http)|\/ (yjs|TinyBase|socket\.io-client|a mere load)/i
-/** In these rows, a ratio without an aim compares rates. In all others, it compares costs. */
-const rowsOfRates = ['store', 'signed']
+/** How to read the figures of a row that has rivals. */
+type Contest = {
+  title: string
+  /** Our name in a figure's subject. A rival's figure has the same subject, with its own name there. */
+  ours?: RegExp
+  /** A part of our subject that the rival's subject lacks. */
+  variant?: RegExp
+  /** Matches the lines in which more is better. */
+  rates?: RegExp
+  /** Matches the lines that are only computed from other lines. */
+  derived?: RegExp
+}
 
-/** Returns every ratio to a rival, then the project's own aims, then the machines. */
+const contests: Record<string, Contest> = {
+  store: { title: 'Changes from one host to another, on different names', rates: /^changes\/s/ },
+  increments: { title: 'Increments of the same 1,000 names', rates: /^increments\/s/ },
+  latency: { title: 'Delay of one change in a quiet network' },
+  ring: { title: 'Eight hosts at 1,000 changes a second' },
+  saturated: { title: 'Eight hosts at full speed', rates: /./ },
+  reconnect: { title: 'Bytes of a reconnect; rivals hold a tenth of our names, or fewer' },
+  lines: { title: 'First sync of pages over slow lines', rates: /pages that finished/, derived: /times the time/ },
+  idle: { title: 'An idle connection; rivals hold a hundredth of our names' },
+  stalled: { title: 'Growth of the heap while a peer is stopped' },
+  signed: { title: 'Signed changes for each second of CPU', rates: /./ },
+  social: {
+    title: 'CPU and memory of a social app with 30,000 and 300,000 items',
+    variant: / with asStored| with a schema| after a kill/,
+    derived: /a start and/
+  },
+  rooms: { title: 'A phone and a pub with many small rooms' },
+  pub: { title: 'A pub that serves groups of four' },
+  join: { title: 'A page that fetches 30,000 messages, in ms of CPU or of elapsed time', ours: /^a (group|room)/ },
+  mesh: { title: 'A mesh whose hosts know one address' },
+  visits: { title: 'Visits of pages that read a counter and add one', rates: /visits\/s/ },
+  watchers: { title: 'Clients that watch a counter' },
+  plugs: { title: 'A rate limit and Socket.IO in two processes', rates: /messages\/s/ },
+  start: { title: 'Start of a server, in ms', variant: / without its code cache/ },
+  restart: { title: 'Restart from disk, in ms of CPU', variant: /, after a kill|, without an image/ },
+  values: { title: 'Writing a session to disk, in µs of CPU' },
+  import: { title: 'First import of the package, in ms of CPU', ours: /^pull-gossip.*/ },
+  size: { title: 'What a page loads, in bytes after gzip', ours: /^ours, .*/ },
+  peers: { title: 'A server with 1,000 idle peers' },
+  query: { title: 'Queries among many counters', derived: / \/ / },
+  records: { title: 'Long lists of records', ours: /^our(s| views| timeline's views| timeline)/ }
+}
+
+/** Our own subjects, lower bounds such as raw JSON, and what has a part or a size after the name. */
+const noRival = /^(our|pull-gossip|a (page|group|room)|the least|raw JSON|node:http)|: | at /
+
+const standings = ['better than', 'level with', 'worse than'] as const
+
+export function hasRivals({ row }: Result): boolean {
+  return row in contests
+}
+
+/** Returns a section for each row that has rivals, and then the machines. */
 export function ratiosOf(results: readonly Result[]): string {
-  const machines = new Set(results.map(({ machine }) => machine))
+  const sections = results.flatMap((result) => {
+    const contest = contests[result.row]
+    return contest === undefined ? [] : [sectionOf(result, contest)]
+  })
+  const machines = new Set(results.filter(hasRivals).map(({ machine }) => machine))
+  return [...sections, `Measured with ${[...machines].join('; ')}.`].join('\n\n')
+}
+
+function sectionOf({ row, figures, remarks = [] }: Result, contest: Contest): string {
   return [
-    '### Against rivals',
+    `### \`${row}\`: ${contest.title}`,
     '',
-    '| row | what | ratio | ours is | our aim for the ratio |',
-    '|---|---|---|---|---|',
-    ...results.flatMap(rivalLinesOf),
-    '',
-    '### Other aims',
-    '',
-    '| row | what | measured | our aim |',
-    '|---|---|---|---|',
-    ...results.flatMap(aimLinesOf),
-    '',
-    `Measured with ${[...machines].join('; ')}.`,
-    '',
-    ...results.flatMap(({ row, remarks = [] }) => remarks.map((remark) => `- In \`${row}\`, ${remark}.`))
+    `| what | ours | ${standings.join(' | ')} | runs |`,
+    '|---|---|---|---|---|---|',
+    ...figures.flatMap((figure) => lineOf(figure, figures, contest)),
+    ...remarks.length === 0 ? [] : ['', ...remarks.map((remark) => `- In this row, ${remark}.`)]
   ].join('\n')
 }
 
-/** Returns the main wins and losses as two lists. Each ratio is written as in the scoreboard. */
-export function headlineOf(results: readonly Result[]): string {
-  const ratioOf = (row: string, what: string, rival: string): string[] => {
-    const found = results.find((one) => one.row === row)?.verdicts.find((one) => one.what === what)
-    return found === undefined ? [] : [`${shown(found.median)} × ${rival}`]
-  }
-
-  const inBulk = ['yjs', 'scuttlebutt', 'Loro', 'TinyBase'].flatMap((rival) => ratioOf('store', `ours / ${rival}`, rival))
-  const saturated = ratioOf('saturated', 'ours / scuttlebutt, the flooding rival', 'scuttlebutt')
-  const delay = ratioOf('latency', 'p50: ours / EBT', 'epidemic-broadcast-trees, its nearest rival')
-  const start = ratioOf('social', 'a start at 30,000: ours / ssb-db2', 'ssb-db2')
-  const hashtag = ratioOf('social', 'the first hashtag at 30,000: ours / ssb-db2', 'ssb-db2')
-  const list = ['TinyBase', 'yjs'].flatMap((rival) =>
-    ratioOf('records', `CPU of the first window: ours at 300,000 / ${rival}`, rival)
-  )
-  return [
-    'pull-gossip is faster at these:',
-    '',
-    `- Changes a second from host to host, over TCP: ${inBulk.join(', ')}.`,
-    `- Writes a second of eight hosts that all write at full speed: ${saturated.join()}.`,
-    '',
-    'It is slower at these:',
-    '',
-    `- Delay of a single change: ${delay.join()}.`,
-    `- CPU of a start with 30,000 signed items: ${start.join()}. CPU of the first hashtag after it: ${hashtag.join()}.`,
-    `- CPU to open a list of 300,000 records: ${list.join(', ')}.`
-  ].join('\n')
+/** Returns the line of one of our figures, or nothing if no rival has that figure. */
+function lineOf(ours: Figure, figures: readonly Figure[], contest: Contest): string[] {
+  const what = ours.subject.replace(/\bours\b[:;,]? ?/, '') || ours.unit
+  const rivals = rivalsOf(ours, figures, contest)
+  if (rivals.length === 0 || contest.derived?.test(what) === true) return []
+  const isRate = contest.rates?.test(what) === true
+  const cells = standings.map((standing) => {
+    const found = rivals.filter(({ figure }) => standingOf(ours, figure, isRate) === standing)
+    return found.map(({ name, figure }) => `${name} ${medianText(figure)}${factorText(ours, figure)}`).join('; ')
+  })
+  const runs = runsText([ours, ...rivals.map(({ figure }) => figure)])
+  return [`| ${what} | ${medianText(ours)} | ${cells.join(' | ')} | ${runs} |`]
 }
 
-function rivalLinesOf(result: Result): string[] {
-  const verdicts = result.verdicts.filter(({ what }) => rivalPattern.test(what))
-  return linesOf(result, verdicts.map((one) => [one.what, shown(one.median), standingOf(result.row, one), aimOf(one)]))
+function rivalsOf(ours: Figure, figures: readonly Figure[], contest: Contest): { name: string; figure: Figure }[] {
+  const subject = ours.subject.replace(contest.variant ?? '', '')
+  const found = (contest.ours ?? /\bours\b/).exec(subject)
+  if (found === null) return []
+  const [before, after] = [subject.slice(0, found.index), subject.slice(found.index + found[0].length)]
+  return figures
+    .filter((figure) => figure.subject.startsWith(before) && figure.subject.endsWith(after))
+    .map((figure) => ({ name: figure.subject.slice(before.length, figure.subject.length - after.length), figure }))
+    .filter(({ name }) => !noRival.test(name))
 }
 
-function aimLinesOf(result: Result): string[] {
-  const verdicts = result.verdicts.filter(({ what, target }) => target !== null && !rivalPattern.test(what))
-  return linesOf(result, verdicts.map((one) => [one.what, shown(one.median), aimOf(one)]))
+function standingOf(ours: Figure, rival: Figure, isRate: boolean): typeof standings[number] {
+  const difference = median(ours.runs) - median(rival.runs)
+  if (difference === 0 || ratioText(factorOf(ours, rival)) === '1.0') return 'level with'
+  return difference > 0 === isRate ? 'better than' : 'worse than'
 }
 
-function linesOf({ row, title }: Result, lines: readonly string[][]): string[] {
-  return lines.map((cells, i) => `| ${i === 0 ? `\`${row}\`: ${title}` : ''} | ${cells.join(' | ')} |`)
+/** The larger median divided by the smaller one. */
+function factorOf(one: Figure, other: Figure): number {
+  return Math.max(ratioOf(one, other), ratioOf(other, one))
 }
 
-function standingOf(row: string, { median, target }: Verdict): string {
-  if (Math.abs(median - 1) < 0.03) return 'level'
-  const isRate = target === null ? rowsOfRates.includes(row) : target.sense === '>='
-  const isBehind = isRate ? median < 1 : median > 1
-  return isBehind ? '**behind**' : 'ahead'
-}
-
-function aimOf(verdict: Verdict): string {
-  const { target } = verdict
-  if (target === null) return ''
-  const aim = `${target.sense === '>=' ? 'at least' : 'at most'} ${shown(target.at)}`
-  return `${aim}: ${holds(verdict) === true ? 'reached' : 'not reached'}`
+/** There is no factor if one of the figures is zero or less. */
+function factorText(one: Figure, other: Figure): string {
+  return median(one.runs) > 0 && median(other.runs) > 0 ? ` (${ratioText(factorOf(one, other))} ×)` : ''
 }

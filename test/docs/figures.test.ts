@@ -4,9 +4,10 @@
  */
 import { readFileSync } from 'node:fs'
 import test from 'tape'
+import { headlineOf } from '../../bench/headline.js'
 import { capacityOf, planningOf } from '../../bench/planning.js'
 import type { Result } from '../../bench/results.js'
-import { headlineOf, ratiosOf } from '../../bench/scoreboard.js'
+import { ratiosOf } from '../../bench/scoreboard.js'
 import { createStore, link, type Source, type Store } from '../../index.js'
 import { doubleline } from '../../lib/protocol/wire/codec.js'
 import { renewed } from '../../scripts/page.js'
@@ -16,6 +17,7 @@ import { pageOf, readme, root } from './pages.js'
 
 const figures = pageOf('docs/reference/benchmarks.md').text
 const scoreboard = pageOf('bench/scoreboard.md').text
+const { outcomes } = JSON.parse(readFileSync(`${root}bench/bench.json`, 'utf8')) as { outcomes: Result[] }
 
 /** Connects two stores until both are coherent, and returns the bytes of both directions. */
 async function reconnect(a: Store, b: Store): Promise<number> {
@@ -61,12 +63,55 @@ test('the figures of changes and floods match the simulation', (t) => {
 })
 
 test('the ratios match the last full benchmark', (t) => {
-  const { outcomes } = JSON.parse(readFileSync(`${root}bench/bench.json`, 'utf8')) as { outcomes: Result[] }
   t.equal(scoreboard, renewed(scoreboard, 'ratios', ratiosOf(outcomes)))
   t.equal(figures, renewed(figures, 'planning', planningOf(outcomes)), 'and so do the figures of the manual')
   const accounts = pageOf('docs/recipes/accounts.md').text
   t.equal(accounts, renewed(accounts, 'capacity', capacityOf(outcomes)), 'and those of a page')
   t.equal(readme.text, renewed(readme.text, 'headline', headlineOf(outcomes)), 'and so do those of the README')
-  t.doesNotMatch(headlineOf(outcomes), /: \./, 'whose lines all have a figure')
+  t.equal(headlineOf(outcomes).match(/\d times as/g)?.length, 11, 'which lacks none of its ratios')
+  t.end()
+})
+
+/** A row with these runs for each subject, and without verdicts. */
+function resultOf(row: string, unit: string, runsBySubject: Record<string, number[]>): Result {
+  const measured = Object.entries(runsBySubject).map(([subject, runs]) => ({ subject, unit, runs }))
+  return { row, title: '', figures: measured, verdicts: [], notes: [], machine: 'a machine', isQuick: false }
+}
+
+test('the README, the manual and the scoreboard divide the same medians when single runs have other ratios', (t) => {
+  const results = [resultOf('store', 'changes/s', { ours: [100, 400, 900], yjs: [100, 50, 200], Loro: [800] })]
+  t.match(planningOf(results), /\| 400 a second \| Yjs 100; Loro 800 \| 1 to 3 \|/)
+  t.match(headlineOf(results), /faster.*: 4\.0 times as many as Yjs\..*slower.*: 0\.50 times as many as Loro\./s)
+  t.ok(ratiosOf(results).includes('| changes/s | 400 | yjs 100 (4.0 ×) |  | Loro 800 (2.0 ×) | 1 to 3 |'))
+  t.end()
+})
+
+test('the scoreboard sorts costs into wins, ties and losses, and leaves out what is no rival', (t) => {
+  const runs = {
+    ours: [10],
+    NATS: [25],
+    Redis: [10.2],
+    'a new rival': [4],
+    EBT: [0],
+    'raw JSON': [1],
+    'NATS at 300': [1],
+    'NATS: heap': [1]
+  }
+  const board = ratiosOf([resultOf('peers', 'ms', runs)])
+  t.ok(board.includes('| ms | 10 | NATS 25 (2.5 ×) | Redis 10 (1.0 ×) | a new rival 4 (2.5 ×); EBT 0 | 1 |'), board)
+  t.end()
+})
+
+test('the scoreboard has every rival of every recorded row, and no version of our own', (t) => {
+  const rival =
+    /yjs|automerge|TinyBase|Loro|scuttlebutt|EBT|gossipsub|ssb-db2|hypercore|corestore|Hocuspocus|NATS|Redis|socket\.io/
+  const missing = outcomes.flatMap((result) => {
+    const board = ratiosOf([result])
+    const names = result.figures.flatMap(({ subject }) => rival.exec(subject)?.[0] ?? [])
+    return names.filter((name) => !board.includes(` ${name}`)).map((name) => `${result.row}: ${name}`)
+  })
+  t.deepEqual(missing, [])
+  const subjects = outcomes.flatMap((result) => result.figures.map(({ subject }) => subject))
+  t.deepEqual(subjects.filter((subject) => /\b\d+\.\d+\.\d+\b/.test(subject)), [])
   t.end()
 })

@@ -1,0 +1,24 @@
+/**
+ * Writes figures for the docs. All are medians, and have two significant digits, because runs differ
+ * by more than the third digit.
+ */
+import { median, type Figure } from './figures.js'
+
+export function medianText({ runs }: Figure): string {
+  return median(runs).toLocaleString('en', { maximumSignificantDigits: 2 })
+}
+
+/** Divides the medians, so that a reader gets the same ratio from the two printed figures. */
+export function ratioOf(one: Figure, other: Figure): number {
+  return median(one.runs) / median(other.runs)
+}
+
+export function ratioText(ratio: number): string {
+  return ratio.toLocaleString('en', { minimumSignificantDigits: 2, maximumSignificantDigits: 2 })
+}
+
+/** How many runs stand behind these figures, as in "3" or "3 to 9". */
+export function runsText(figures: readonly Figure[]): string {
+  const counts = figures.map(({ runs }) => runs.length)
+  return [...new Set([Math.min(...counts), Math.max(...counts)])].join(' to ')
+}
