@@ -7,5 +7,6 @@ export const root = new URL(import.meta.url.endsWith('.ts') ? '../' : '../../', 
 
 /** One entry of this package, such as `node`. The caller names its type by the sources. */
 export async function built<Entry>(entry: string): Promise<Entry> {
-  return await import(new URL(`dist/node/${entry}.js`, root).href) as Entry
+  const file = entry === 'index' ? 'dist/node/index.js' : `dist/node/entries/${entry}.js`
+  return await import(new URL(file, root).href) as Entry
 }

@@ -2,12 +2,12 @@
  * Two builds in one process, by turns of some milliseconds: what a change takes the hosts that write, relay and read it. `bench/compare.ts` starts
  * this, with the folders of the builds.
  */
-import { readFileSync } from 'node:fs'
 import { setImmediate } from 'node:timers/promises'
 import type * as Main from '../index.js'
 import type { Source } from '../lib/base/pull.js'
 import { realTime, type Time } from '../lib/base/time.js'
 import type * as Codec from '../lib/protocol/wire/codec.js'
+import { entriesIn } from '../scripts/entries.mjs'
 import { median } from './figures.js'
 
 const ends = ['writes', 'relays', 'reads'] as const
@@ -93,9 +93,7 @@ function byEnd<Value>(valueOf: (end: End) => Value): Record<End, Value> {
 
 /** The file of an entry that Node imports. It differs between versions. */
 function fileOf(folder: string, entry: string): string {
-  const manifest = readFileSync(`${folder}/package.json`, 'utf8')
-  const { exports } = JSON.parse(manifest) as { exports: Record<string, { import: { node?: string; default: string } }> }
-  const files = exports[entry]?.import
+  const files = entriesIn(folder)[entry]?.import
   return `${folder}/${files?.node ?? files?.default}`
 }
 

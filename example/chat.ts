@@ -7,7 +7,7 @@
  * An empty line lists the members. The end of the input leaves the chat.
  */
 import { createInterface } from 'node:readline'
-import { createBus } from '../lib/node/index.js'
+import { createBus } from '../lib/entries/node.js'
 
 const [name = 'somebody', ...ports] = process.argv.slice(2)
 const bus = createBus<{ say: [name: string, line: string] }>({ channel: 'chat', acknowledgeInterval: 100 })

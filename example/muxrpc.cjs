@@ -13,7 +13,7 @@ const net = require('node:net')
 const pull = require('pull-stream')
 // As installed: require('pull-gossip') and require('pull-gossip/stream').
 const { createStore } = require('../index.ts')
-const { connectionOf } = require('../lib/adapters/stream/index.ts')
+const { connectionOf } = require('../lib/entries/stream.ts')
 
 const manifest = { whoami: 'async', replicate: 'duplex' }
 const port = process.argv[2]

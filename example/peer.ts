@@ -8,7 +8,7 @@ import { once } from 'node:events'
 import { extname } from 'node:path'
 import pull from 'pull-stream'
 import { createStore } from '../index.js'
-import { connect } from '../lib/transport/tcp.js'
+import { connect } from '../lib/entries/tcp.js'
 import { doubleline } from '../lib/protocol/wire/codec.js'
 
 const store = createStore({ host: `peer ${process.pid}`, expect: ['server'] })

@@ -7,7 +7,7 @@
  * Ends when its last peer left, or when none came for ten seconds.
  */
 import { createStore } from '../index.js'
-import { createServer } from '../lib/transport/tcp.js'
+import { createServer } from '../lib/entries/tcp.js'
 import { doubleline } from '../lib/protocol/wire/codec.js'
 
 const store = createStore({ host: 'server' })

@@ -6,10 +6,11 @@
  *
  * test/release/api-report.test.ts fails when the reports are out of date.
  */
-import { mkdirSync, readFileSync } from 'node:fs'
+import { mkdirSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extractor'
+import { entriesIn } from './entries.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
 const [project = root, folder = join(root, 'api')] = process.argv.slice(2).map((path) => resolve(path))
@@ -26,9 +27,8 @@ const bases = [
 
 /** Returns the declaration file of each entry, by the name of its report. */
 function readEntries() {
-  const { './package.json': _, ...exports } = JSON.parse(readFileSync(manifest, 'utf8')).exports
   return new Map([
-    ...Object.entries(exports).map(([path, { require }]) => [path.slice(2) || 'index', join(project, require.types)]),
+    ...Object.entries(entriesIn(project)).map(([path, { require }]) => [path.slice(2) || 'index', join(project, require.types)]),
     ...bases.map((path) => [`base-${basename(path)}`, join(project, `dist/cjs/${path}.d.ts`)])
   ])
 }

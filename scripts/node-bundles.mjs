@@ -2,14 +2,15 @@
  * Bundles dist/esm for Node, whose cost of loading is mostly by the file: dist/node for `import`, and
  * the same files in dist/cjs/node for `require`. Pages' bundlers get the single modules instead.
  *
- * All entries are built in one go, so each module is in one file, and each class exists once.
+ * All entries are built in one go, so each module is in one file, and each class exists once. Users
+ * can import every file in dist/node/entries, so the shared files stay outside that folder.
  *
  * esbuild makes one file for each set of entries that share modules, which gives the main entry over
  * 50. So each entry imports a whole *tier* here. A tier has those of the main entry's modules that
  * entries of about the same size need.
  */
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { basename, join, resolve } from 'node:path'
+import { basename, dirname, join, relative, resolve } from 'node:path'
 import { build, transform } from 'esbuild'
 import { sourcesDefine } from './sources-hash.mjs'
 
@@ -21,7 +22,7 @@ const tierShares = [1 / 2, 1 / 12]
 /** esbuild exports getters. Plain properties are faster between files, and users' tests can replace them. */
 const plainExports = "module.exports = Object.defineProperty({ ...module.exports }, '__esModule', { value: true })"
 
-/** `entries` are the values of `exports` in package.json, with the main entry first. */
+/** `entries` are the values of `entriesIn`, with the main entry first. */
 export async function bundleForNode(root, entries) {
   entries.forEach(checkEntry)
   const options = {
@@ -39,23 +40,40 @@ export async function bundleForNode(root, entries) {
   const { metafile } = await build({ ...options, entryPoints: modules, metafile: true })
   const { outputFiles } = await build({
     ...options,
-    entryPoints: entries.map((entry, i) => ({ in: modules[i], out: basename(entry.import.node, '.js') })),
+    entryPoints: entries.map((entry, i) => ({
+      in: modules[i],
+      out: entry.import.node.slice('./dist/node/'.length, -'.js'.length)
+    })),
     chunkNames: 'part-[hash]',
     // Otherwise `sideEffects: false` would remove the imports of the tiers.
     ignoreAnnotations: true,
     plugins: [importingTiers(root, tiersOf(modules, metafile.inputs))]
   })
-  for (const folder of ['dist/node', 'dist/cjs/node']) mkdirSync(join(root, folder))
-  writeFileSync(join(root, 'dist/node/package.json'), '{"type":"module"}\n')
-  for (const { path, text } of outputFiles) {
-    writeFileSync(path, text)
-    writeFileSync(join(root, 'dist/cjs/node', basename(path)), await asCommonJs(text))
+  write(join(root, 'dist/node/package.json'), '{"type":"module"}\n')
+  for (const { path, text } of withoutEmpty(outputFiles)) {
+    write(path, text)
+    write(join(root, 'dist/cjs/node', relative(join(root, 'dist/node'), path)), await asCommonJs(text))
   }
+}
+
+/** An entry that the club imports has no code of its own, but esbuild still makes a shared file for it. */
+function withoutEmpty(files) {
+  const empty = new Set(files.filter(({ text }) => text === '').map(({ path }) => basename(path)))
+  const drop = (line, path) => empty.has(basename(path)) ? '' : line
+  return files.filter(({ text }) => text !== '').map(({ path, text }) => ({
+    path,
+    text: text.replace(/^import "(.*)";\n/gm, drop)
+  }))
+}
+
+function write(file, text) {
+  mkdirSync(dirname(file), { recursive: true })
+  writeFileSync(file, text)
 }
 
 /** An entry that `require` took from the single modules would have classes of its own. */
 function checkEntry(entry) {
-  const wanted = `./dist/cjs/node/${basename(entry.import.node)}`
+  const wanted = entry.import.node.replace('./dist/', './dist/cjs/')
   if (entry.require.node !== wanted)
     throw new Error(`package.json: add "node": "${wanted}" to that entry's "require", after "types".`)
 }
@@ -81,7 +99,7 @@ function tiersOf(modules, inputs) {
   return tiers
 }
 
-/** Puts a module before each entry, which imports the tier. Entries import each other, so they must stay as they are. */
+/** Puts a module before each entry, which imports the tier. The club imports entries, so they must stay as they are. */
 function importingTiers(root, tiers) {
   const byFile = new Map([...tiers.keys()].map((path) => [resolve(root, path), path]))
   return {

@@ -20,20 +20,20 @@ const mainStore = 'createStore as mainStore'
 
 /** The sources of the names that do not come from `pull-gossip/browser`. */
 const sources = {
-  register: 'host/store/handles/index',
-  set: 'host/store/handles/index',
-  createClient: 'client/index',
+  register: 'entries/kinds',
+  set: 'entries/kinds',
+  createClient: 'entries/client',
   createRooms: 'rooms/page/index',
   allParts: 'rooms/page/index',
   [mainStore]: '../index',
   takeover: 'rooms/page/index',
   createGroups: 'groups/page/index',
-  openGroup: 'private/index'
+  openGroup: 'entries/private'
 }
 
 /** The size of a bundle that exports these names, in bytes. */
 async function sizeOf(names) {
-  const contents = names.map((name) => `export { ${name} } from './lib/${sources[name] ?? 'node/browser/index'}.js'\n`).join('')
+  const contents = names.map((name) => `export { ${name} } from './lib/${sources[name] ?? 'entries/browser'}.js'\n`).join('')
   const { outputFiles: [page] } = await build({
     stdin: { contents, resolveDir: root, loader: 'ts' },
     absWorkingDir: root,

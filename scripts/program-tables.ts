@@ -7,7 +7,7 @@ import { programOf } from '../program/program.js'
 import type { Groups } from '../program/groups/groups.js'
 import type { Inbound } from '../program/groups/inbound.js'
 import { addMetrics } from '../program/groups/metrics.js'
-import { createNode } from '../lib/node/index.js'
+import { createNode } from '../lib/entries/node.js'
 
 type Flag = { usage: string; text: string; commands: Set<string> }
 

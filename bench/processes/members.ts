@@ -11,8 +11,8 @@ import { journalsInMemory } from '../../test/promises/world/journals.js'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'
 
-const { createRooms } = await built<typeof import('../../lib/rooms/index.js')>('rooms')
-const { openGroup } = await built<typeof import('../../lib/private/index.js')>('private')
+const { createRooms } = await built<typeof import('../../lib/entries/rooms.js')>('rooms')
+const { openGroup } = await built<typeof import('../../lib/entries/private.js')>('private')
 
 const members: Awaited<ReturnType<typeof startMember>>[] = []
 

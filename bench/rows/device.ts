@@ -56,8 +56,8 @@ async function measure(visit: Visit, count: number): Promise<Record<string, numb
 }
 
 async function siteIn(folder: string): Promise<Site> {
-  const { createPub } = await built<typeof import('../../lib/admission/index.js')>('pub')
-  const { replicate } = await built<typeof import('../../lib/adapters/stream/index.js')>('stream')
+  const { createPub } = await built<typeof import('../../lib/entries/pub.js')>('pub')
+  const { replicate } = await built<typeof import('../../lib/entries/stream.js')>('stream')
   const pub = await createPub({ host: 'pub', journal: `${folder}/pub`, quota: { roomsMax: 1_000, dailyMax: 1_000 } })
   return { script, accept: (socket) => replicate(pub, socket, { owner: 'ann' }), close: () => pub.close() }
 }

@@ -13,7 +13,7 @@ const entry = (path: string): string => new URL(`../../dist/node/${path}`, impor
 
 const packages = {
   'pull-gossip': entry('index.js'),
-  'pull-gossip/node': entry('node.js'),
+  'pull-gossip/node': entry('entries/node.js'),
   'yjs': 'yjs',
   'automerge': '@automerge/automerge',
   'NATS': 'nats',

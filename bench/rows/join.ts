@@ -63,7 +63,7 @@ function screenOf(chat: Chat): string {
 /** `opening` defines `open(isOnline, options)`, which resolves with a store and a function that awaits its sync. */
 function ourScript(chat: Chat, opening: string): string {
   return `
-    import { query } from '../dist/esm/lib/node/browser/index.js'
+    import { query } from '../dist/esm/lib/entries/browser.js'
     ${opening}
     ${screenOf(chat)}
     globalThis.visit = async (isOnline) => {
@@ -82,9 +82,9 @@ function ourScript(chat: Chat, opening: string): string {
 }
 
 async function groupSite(chat: Chat, folder: string): Promise<Site> {
-  const { createGroups } = await built<typeof import('../../lib/groups/index.js')>('groups')
-  const { createPub } = await built<typeof import('../../lib/admission/index.js')>('pub')
-  const { replicate } = await built<typeof import('../../lib/adapters/stream/index.js')>('stream')
+  const { createGroups } = await built<typeof import('../../lib/entries/groups.js')>('groups')
+  const { createPub } = await built<typeof import('../../lib/entries/pub.js')>('pub')
+  const { replicate } = await built<typeof import('../../lib/entries/stream.js')>('stream')
   const pub = await createPub({ host: 'pub', journal: `${folder}/pub`, quota: { bytesMax: 2e8 } })
   const ann = await createGroups({ folder: `${folder}/ann` })
   const up = ann.createStream()
@@ -107,8 +107,8 @@ async function groupSite(chat: Chat, folder: string): Promise<Site> {
 }
 
 async function roomSite(chat: Chat, folder: string): Promise<Site> {
-  const { createRooms } = await built<typeof import('../../lib/rooms/index.js')>('rooms')
-  const { replicate } = await built<typeof import('../../lib/adapters/stream/index.js')>('stream')
+  const { createRooms } = await built<typeof import('../../lib/entries/rooms.js')>('rooms')
+  const { replicate } = await built<typeof import('../../lib/entries/stream.js')>('stream')
   const pub = await createRooms({ host: 'pub', journal: `${folder}/pub` })
   const store = await pub.open('chat')
   for (const [name, message] of chat) store.register(name).write(message)

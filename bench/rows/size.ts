@@ -11,10 +11,10 @@ const folder = fileURLToPath(new URL('..', import.meta.url))
 
 /** The code of each page. It keeps what it imports, so that nothing of that is left out. */
 export const pages = {
-  'ours, a client': "import { createClient } from '../dist/esm/lib/client/index.js'; globalThis.kept = [createClient]",
+  'ours, a client': "import { createClient } from '../dist/esm/lib/entries/client.js'; globalThis.kept = [createClient]",
   'ours, a store of counters':
     "import { createSmallStore } from '../dist/esm/lib/host/store/create-small.js'; globalThis.kept = [createSmallStore]",
-  'ours, a node': "import { createNode } from '../dist/esm/lib/node/browser/index.js'; globalThis.kept = [createNode]",
+  'ours, a node': "import { createNode } from '../dist/esm/lib/entries/browser.js'; globalThis.kept = [createNode]",
   'ours, a store with everything': "import { createStore } from '../dist/esm/index.js'; globalThis.kept = [createStore]",
   'ours, rooms': "import { createRooms } from '../dist/esm/lib/rooms/page/index.js'; globalThis.kept = [createRooms]",
   'ours, groups': "import { createGroups } from '../dist/esm/lib/groups/page/index.js'; globalThis.kept = [createGroups]",

@@ -11,11 +11,11 @@ export type Pub = { url: string; net: string; cells: number; keys: object }
 
 /** Defines `sync()`, `reload()` and `read(thread)`. They reject if the page lacks anything. */
 function scriptOf(pub: Pub): string {
-  const entry = (path: string): string => JSON.stringify(fileURLToPath(new URL(`dist/esm/lib/${path}/index.js`, root)))
+  const entry = (name: string): string => JSON.stringify(fileURLToPath(new URL(`dist/esm/lib/entries/${name}.js`, root)))
   return `
-    import * as Browser from ${entry('node/browser')}
+    import * as Browser from ${entry('browser')}
     import * as Signed from ${entry('signed')}
-    import { register, set } from ${entry('host/store/handles')}
+    import { register, set } from ${entry('kinds')}
     import { records } from ${entry('records')}
     const pub = ${JSON.stringify(pub)}
     const graph = Signed.followGraph({ hops: 2 })

@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
-import { createNode, ws } from '../../lib/node/index.js'
+import { createNode, ws } from '../../lib/entries/node.js'
 
 const [port = '8080', journal = 'lists'] = process.argv.slice(2)
 const origin = `http://127.0.0.1:${port}`
@@ -19,8 +19,8 @@ const users = new Set([...writers, 'cid'])
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 // In a project of yours the package is installed, and needs no alias.
 const alias = {
-  'pull-gossip/browser': here('../../lib/node/browser/index.ts'),
-  'pull-gossip/kinds': here('../../lib/host/store/handles/index.ts')
+  'pull-gossip/browser': here('../../lib/entries/browser.ts'),
+  'pull-gossip/kinds': here('../../lib/entries/kinds.ts')
 }
 const { outputFiles } = await build({
   entryPoints: ['page.js', 'worker.js', 'offline.js'].map(here),

@@ -8,8 +8,8 @@ const Hyperswarm = require('hyperswarm')
 const createTestnet = require('hyperdht/testnet')
 // As installed: require('pull-gossip'), require('pull-gossip/signed') and require('pull-gossip/stream').
 const { createStore } = require('../../index.ts')
-const { identityOf, signed } = require('../../lib/signed/index.ts')
-const { replicate } = require('../../lib/adapters/stream/index.ts')
+const { identityOf, signed } = require('../../lib/entries/signed.ts')
+const { replicate } = require('../../lib/entries/stream.ts')
 
 const topic = Buffer.alloc(32, 'lunch')
 

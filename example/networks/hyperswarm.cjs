@@ -8,7 +8,7 @@ const Hyperswarm = require('hyperswarm')
 const createTestnet = require('hyperdht/testnet')
 // As installed: require('pull-gossip') and require('pull-gossip/stream').
 const { createStore } = require('../../index.ts')
-const { replicate } = require('../../lib/adapters/stream/index.ts')
+const { replicate } = require('../../lib/entries/stream.ts')
 
 const topic = Buffer.alloc(32, 'calls')
 

@@ -9,7 +9,7 @@ import { tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
 // As installed: 'pull-gossip' and 'pull-gossip/stream'.
 import { createStore } from '../../index.ts'
-import { replicate } from '../../lib/adapters/stream/index.ts'
+import { replicate } from '../../lib/entries/stream.ts'
 
 const protocol = '/calls/1'
 

@@ -9,7 +9,7 @@ import { createRequire } from 'node:module'
 import { createServer } from 'node:net'
 // As installed: 'pull-gossip' and 'pull-gossip/stream'.
 import { createStore } from '../../index.ts'
-import { replicate } from '../../lib/adapters/stream/index.ts'
+import { replicate } from '../../lib/entries/stream.ts'
 
 const require = createRequire(import.meta.url)
 const MultiServer = require('multiserver')

@@ -5,7 +5,7 @@
  */
 import { connect, createInbox } from 'nats'
 // As installed: 'pull-gossip/node'.
-import { createNode } from '../../lib/node/index.ts'
+import { createNode } from '../../lib/entries/node.ts'
 
 /** One end of a connection: it hears what is published to `inbox`, and publishes to the inbox of the other end. An empty message is the end. */
 function connectionOf(client, inbox, to = '') {

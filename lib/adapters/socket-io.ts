@@ -1,6 +1,5 @@
 /**
- * Public API of `pull-gossip/socket.io`: an adapter that joins the Socket.IO servers of all nodes
- * in a network. Only this entry loads the package `socket.io-adapter`, which Socket.IO installs.
+ * Creates the adapter for Socket.IO from a node.
  */
 import type { Adapter } from 'socket.io-adapter'
 import type { EventMap } from '../host/bus/bus.js'

@@ -1,5 +1,5 @@
 /**
- * Defines what `rooms.connect` needs of its platform: Node.js (`index.ts`) or a page (`page/`).
+ * Defines what `rooms.connect` needs of its platform: Node.js (`create.ts`) or a page (`page/`).
  */
 import type { Time } from '../base/time.js'
 import type { Dial } from '../transport/redial.js'

@@ -7,9 +7,6 @@ import { uncalledCodec } from '../base/failures.js'
 import { doubleline as plain, type Codec } from '../protocol/wire/codec.js'
 import type { Through } from '../base/pull.js'
 
-export type { Codec, ParseOptions } from '../protocol/wire/codec.js'
-export { sizeOf } from '../protocol/wire/size.js'
-
 /** The part of `Buffer` that wraps the memory of an array without a copy. */
 type Buffers = { from: (memory: ArrayBufferLike, offset: number, length: number) => Uint8Array }
 

@@ -1,7 +1,7 @@
 /**
  * Implements `journal check`.
  */
-import { check, type Checked } from '../../lib/journal/index.js'
+import { check, type Checked } from '../../lib/entries/journal.js'
 import { exits } from '../common/failure.js'
 import { Terminal } from '../common/terminal.js'
 import { bytes, figure, plain, table } from '../common/text.js'

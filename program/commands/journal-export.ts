@@ -16,7 +16,7 @@ import {
 import { dirname, join, resolve } from 'node:path'
 import { isGossipError } from '../../lib/base/errors.js'
 import { accessOf, createLike } from '../../lib/journal/file/access.js'
-import { check } from '../../lib/journal/index.js'
+import { check } from '../../lib/entries/journal.js'
 import { retryHeld } from '../../lib/journal/file/held.js'
 import { Snapshot } from '../../lib/journal/file/snapshot.js'
 import { createStore, type Store } from '../../lib/host/store/store.js'

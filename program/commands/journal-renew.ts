@@ -1,7 +1,7 @@
 /**
  * Implements `journal renew`, which writes the values of stopped hosts to a new journal.
  */
-import { renew, type Renewed, type RenewProgress } from '../../lib/journal/index.js'
+import { renew, type Renewed, type RenewProgress } from '../../lib/entries/journal.js'
 import { limitsOf } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
 import { figure, plain } from '../common/text.js'

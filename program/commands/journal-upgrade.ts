@@ -1,7 +1,7 @@
 /**
  * Runs `pull-gossip journal upgrade`: brings a schema in PostgreSQL to this version's revision.
  */
-import { roomsInPostgres } from '../../lib/postgres/index.js'
+import { roomsInPostgres } from '../../lib/entries/postgres.js'
 import { upgrade } from '../../lib/postgres/sql/install.js'
 import { databaseUrlIn } from '../common/database-url.js'
 import { exits, Failure } from '../common/failure.js'

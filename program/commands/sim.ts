@@ -4,7 +4,7 @@
 import { writeFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { isGossipError } from '../../lib/base/errors.js'
-import type { Report } from '../../lib/sim/index.js'
+import type { Report } from '../../lib/entries/sim.js'
 import { exits, Failure } from '../common/failure.js'
 import { flag, limitFlag, limitsOf, numberFlag } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
@@ -47,7 +47,7 @@ export function simCommand(program: Command): void {
 }
 
 async function simulate({ topology, limit, svg, json, ...options }: SimFlags): Promise<void> {
-  const { drawing, Simulation, text, topologyOf } = await import('../../lib/sim/index.js')
+  const { drawing, Simulation, text, topologyOf } = await import('../../lib/entries/sim.js')
   const limits = limitsOf(limit)
   let simulation
   try {

@@ -2,7 +2,7 @@
  * Makes a host a signed one, from `--identity-file`, and keeps its follows equal to `--follow-file`.
  */
 import type { Follows } from '../../lib/protocol/signed/follows.js'
-import { signed, type Identity, type Signed } from '../../lib/signed/index.js'
+import { signed, type Identity, type Signed } from '../../lib/entries/signed.js'
 import { exits, Failure } from '../common/failure.js'
 import { limitsOf } from '../common/flags.js'
 import { limits } from '../../lib/base/limits.js'

@@ -4,8 +4,8 @@
  */
 import type { Adapter } from 'socket.io-adapter'
 import test, { type Test } from 'tape'
-import { createAdapter } from '../../lib/adapters/socket-io.js'
-import { memory, type GossipNode } from '../../lib/node/index.js'
+import { createAdapter } from '../../lib/entries/socket.io.js'
+import { memory, type GossipNode } from '../../lib/entries/node.js'
 import { deadlineMs } from '../support/deadline.js'
 import { listening, memberOf, until } from '../support/nodes.js'
 

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createToken, tokenIn } from '../../lib/admission/token.js'
-import { createSecret } from '../../lib/private/index.js'
+import { createSecret } from '../../lib/entries/private.js'
 import { eventually } from '../support/deadline.js'
 import { admissionsInMemory } from './memory.js'
 import { newKeys, outcomeOf, Town } from './town.js'

@@ -3,7 +3,7 @@
  */
 import test, { type Test, type TestOptions } from 'tape'
 import { Admissions, copyRecords } from '../../lib/admission/admissions.js'
-import type { AdmissionStorage } from '../../lib/admission/index.js'
+import type { AdmissionStorage } from '../../lib/entries/pub.js'
 import { Operator } from '../../lib/admission/operator.js'
 import { defaultQuota } from '../../lib/admission/rules.js'
 

@@ -6,9 +6,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { inspect } from 'node:util'
 import test from 'tape'
 import { createBus, createFlood, createGossip, createStore, link } from '../../index.js'
-import { createNode as createPageNode } from '../../lib/node/browser/index.js'
-import { createBus as createNodeBus, createNode } from '../../lib/node/index.js'
-import { budget, distinct, slidingWindow } from '../../lib/host/store/handles/index.js'
+import { createNode as createPageNode } from '../../lib/entries/browser.js'
+import { createBus as createNodeBus, createNode } from '../../lib/entries/node.js'
+import { budget, distinct, slidingWindow } from '../../lib/entries/kinds.js'
 
 test('prints the name of a store, bus, flood, node or core, and no key', async (t) => {
   const options = { host: 'α', key: 'nobody can guess this' }

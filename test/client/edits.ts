@@ -4,7 +4,7 @@
  * A *probe* shows a repeat: as soon as a server shows its effect, that server undoes it. A *script*
  * shows the order: one page writes three names at random, and a model follows.
  */
-import type { Client, Write } from '../../lib/client/index.js'
+import type { Client, Write } from '../../lib/entries/client.js'
 import type { Store } from '../../lib/host/store/store.js'
 import type { Server, World } from './world.js'
 

@@ -6,8 +6,8 @@ import { gzipSync } from 'node:zlib'
 import { fileURLToPath } from 'node:url'
 import { build } from 'esbuild'
 import test from 'tape'
-import { createClient, type Client } from '../../lib/client/index.js'
-import { budget } from '../../lib/host/store/handles/index.js'
+import { createClient, type Client } from '../../lib/entries/client.js'
+import { budget } from '../../lib/entries/kinds.js'
 import { thrown } from '../support/thrown.js'
 import { slow } from '../support/slow.js'
 import { sceneOf } from './stories.js'
@@ -274,7 +274,7 @@ test('shows who is here without the fields that are undefined, and writes an arr
 
 test('loads no more than the manual says, and nothing of the store', async (t) => {
   const { outputFiles: [bundle], metafile } = await build({
-    entryPoints: ['lib/client/index.ts'],
+    entryPoints: ['lib/entries/client.ts'],
     absWorkingDir: fileURLToPath(new URL('../..', import.meta.url)),
     format: 'esm',
     target: 'es2022',
@@ -286,7 +286,10 @@ test('loads no more than the manual says, and nothing of the store', async (t) =
   const bytes = gzipSync(bundle?.contents ?? '', { level: 9 }).length
   const manual = readFileSync(new URL('../../docs/reference/bundle-size.md', import.meta.url), 'utf8')
   t.ok(Math.round(bytes / 1_000) <= Number(/^\| `createClient` \| (\d+)/m.exec(manual)?.[1]), `${bytes} bytes`)
-  t.deepEqual(Object.keys(metafile.inputs).filter((path) => !/^lib\/(client|base)\/|\/client-messages\.ts$/.test(path)), [])
+  t.deepEqual(
+    Object.keys(metafile.inputs).filter((path) => !/^lib\/(client|base)\/|\/(entries\/client|client-messages)\.ts$/.test(path)),
+    []
+  )
 })
 
 test('works when the user wraps a client and its handles in proxies', async (t) => {

@@ -4,7 +4,7 @@
 import { Client, type ClientOptions } from '../../lib/client/page/client.js'
 import type { ClientSocket, Scope } from '../../lib/client/page/scope.js'
 import { nodePlatform } from '../../lib/node/create.js'
-import type { GossipNode, NodeOptions, Transport } from '../../lib/node/index.js'
+import type { GossipNode, NodeOptions, Transport } from '../../lib/entries/node.js'
 import { ProcessNode } from '../../lib/node/process-node.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { VirtualClock } from '../../lib/sim/clock.js'

@@ -17,12 +17,13 @@ import {
   type Store,
   type StreamOptions
 } from '../../index.js'
-import { createNode } from '../../lib/node/index.js'
-import { connect, createServer, type Server } from '../../lib/transport/tcp.js'
+import { createNode } from '../../lib/entries/node.js'
+import { connect, createServer, type Server } from '../../lib/entries/tcp.js'
 import { doubleline } from '../../lib/protocol/wire/codec.js'
 import { Clock } from '../support/clock.js'
 import { deferred, soon } from '../support/loopback.js'
 import { codeOf, FakePeer, join, storeAt, storesAt } from '../support/stores.js'
+import { entries } from './pages.js'
 
 type Run = (t: Test) => void | Promise<void>
 
@@ -861,11 +862,7 @@ const lines: Record<string, Run> = {
     t.deepEqual([beta.peers().map(({ connected }) => connected), beta.coherent, clients.length], [[false], false, 1])
     await Promise.all([alpha.close(), beta.close()])
     server.close()
-    const entries = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
-      name: string
-      exports: object
-    }
-    t.ok(Object.keys(entries.exports).some((entry) => `${entries.name}${entry.slice(1)}` === 'pull-gossip/tcp'))
+    t.ok('pull-gossip/tcp' in entries())
   }
 }
 

@@ -4,16 +4,12 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { entriesIn } from '../../scripts/entries.mjs'
 
 /** A block of code, and the heading above it. */
 export type Block = { language: string; text: string; heading: string }
 export type Page = { path: string; text: string; blocks: Block[] }
-type Manifest = {
-  version: string
-  files: string[]
-  scripts: Record<string, string>
-  exports: Record<string, string | { import: { default: string }; require: { types: string } }>
-}
+type Manifest = { version: string; files: string[]; scripts: Record<string, string> }
 
 export const root = fileURLToPath(new URL('../..', import.meta.url)).replaceAll('\\', '/')
 export const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as Manifest
@@ -53,9 +49,8 @@ export function pageOf(path: string): Page {
 /** Returns the source file of each entry of the package, by the name that users import. */
 export function entries(): Record<string, string[]> {
   return Object.fromEntries(
-    Object.entries(manifest.exports).flatMap(([entry, target]) => {
-      if (typeof target === 'string') return []
-      return [[`pull-gossip${entry.slice(1)}`, [root + target.import.default.replace('./dist/esm/', '').replace(/\.js$/, '.ts')]]]
+    Object.entries(entriesIn(root)).map(([entry, target]) => {
+      return [`pull-gossip${entry.slice(1)}`, [root + target.import.default.replace('./dist/esm/', '').replace(/\.js$/, '.ts')]]
     })
   )
 }

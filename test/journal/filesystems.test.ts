@@ -46,7 +46,7 @@ fs.fstatSync = ((fd: number, options?: fs.StatOptions) => {
 syncBuiltinESMExports()
 const { createStore } = await import('../../index.js')
 const { Folder } = await import('../../lib/journal/file/folder.js')
-const { openJournal } = await import('../../lib/journal/index.js')
+const { openJournal } = await import('../../lib/entries/journal.js')
 
 test('works and keeps its lock when the file system has no hard links and no folder sync', async (t) => {
   for (const [link, sync] of [['EPERM', 'EINVAL'], ['ENOTSUP', 'EPERM'], ['ENOSYS', 'ENOTSUP']]) {

@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from 'node:path'
 import test from 'tape'
 import { Snapshot } from '../../lib/journal/file/snapshot.js'
-import { openJournal } from '../../lib/journal/index.js'
+import { openJournal } from '../../lib/entries/journal.js'
 import { thrown } from '../support/thrown.js'
 import { folder } from './journal-files.js'
 import { all, close, held, rejected, write } from './places.js'

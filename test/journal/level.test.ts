@@ -9,8 +9,8 @@ import { build } from 'esbuild'
 import { MemoryLevel } from 'memory-level'
 import test from 'tape'
 import { createStore, link } from '../../index.js'
-import { journalFaults, openJournal } from '../../lib/journal/index.js'
-import { openLevel, type LevelDatabase } from '../../lib/journal/level/index.js'
+import { journalFaults, openJournal } from '../../lib/entries/journal.js'
+import { openLevel, type LevelDatabase } from '../../lib/entries/level.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { all, close, rejected, write } from './places.js'
 import { until } from '../support/nodes.js'
@@ -214,7 +214,7 @@ test('closes without a callback, and keeps working after a callback threw', asyn
 
 test('bundles for browsers without modules of Node', async (t) => {
   const { metafile, errors, warnings } = await build({
-    entryPoints: [fileURLToPath(new URL('../../lib/journal/level/index.ts', import.meta.url))],
+    entryPoints: [fileURLToPath(new URL('../../lib/entries/level.ts', import.meta.url))],
     platform: 'browser',
     format: 'esm',
     bundle: true,

@@ -12,10 +12,10 @@ import { Worker } from 'node:worker_threads'
 import test from 'tape'
 import { createStore, type Store } from '../../index.js'
 import { realTime } from '../../lib/base/time.js'
-import { check, openJournal } from '../../lib/journal/index.js'
+import { check, openJournal } from '../../lib/entries/journal.js'
 import { Lock } from '../../lib/journal/file/lock.js'
 import { nameOwner } from '../../lib/journal/file/owner.js'
-import { createNode } from '../../lib/node/index.js'
+import { createNode } from '../../lib/entries/node.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { close, rejected, write } from './places.js'
 import { thrown } from '../support/thrown.js'
@@ -125,7 +125,7 @@ test('a new process continues the journal when the old process closes it later, 
     'tsx',
     '--input-type=module',
     '-e',
-    `import { createNode } from './lib/node/index.ts'
+    `import { createNode } from './lib/entries/node.ts'
     const node = createNode({ host: 'api', journal: ${JSON.stringify(path)} })
     process.stdin.once('data', () => setTimeout(() => { node.store.counter('starts').increment(); node.close().then(() => process.exit()) }, 100))
     console.log('open')`
@@ -172,7 +172,7 @@ test('takes over the lock of a worker thread only when that thread has ended', {
 }, async (t) => {
   const path = folder()
   const worker = new Worker(
-    `import('tsx/esm/api').then(({ register }) => { register(); return import('./lib/journal/index.ts') })
+    `import('tsx/esm/api').then(({ register }) => { register(); return import('./lib/entries/journal.ts') })
     .then(({ openJournal }) => openJournal(${JSON.stringify(path)}))
     .then(() => require('node:worker_threads').parentPort.on('message', () => {}).postMessage('open'))`,
     { eval: true }
@@ -338,7 +338,7 @@ test(
       'tsx',
       '--input-type=module',
       '-e',
-      `import { openJournal } from './lib/journal/index.ts'
+      `import { openJournal } from './lib/entries/journal.ts'
     openJournal(${
       JSON.stringify(path)
     }, { waitMs: 0 }).then(() => { console.log(process.pid, 'open'); setInterval(() => {}, 1000) }, (error) => { console.log(process.pid, error.code) })`

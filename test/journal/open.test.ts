@@ -6,7 +6,7 @@ import { existsSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path'
 import test from 'tape'
 import { createStore } from '../../index.js'
-import { check, openJournal } from '../../lib/journal/index.js'
+import { check, openJournal } from '../../lib/entries/journal.js'
 import { Records } from '../../lib/journal/file/records.js'
 import { close, rejected } from './places.js'
 import { slow } from '../support/slow.js'
@@ -20,7 +20,7 @@ test('refuses a folder while its owner runs, and takes over the lock when the ow
     /ERR_LOCKED.* is open in this process.* pass the same journal to the next store, or close the journal first/,
     'within a process'
   )
-  const other = `import { openJournal } from './lib/journal/index.ts'
+  const other = `import { openJournal } from './lib/entries/journal.ts'
     openJournal(${
       JSON.stringify(path)
     }, { waitMs: 0 }).then(() => { console.log('open'); setInterval(() => {}, 1000) }, (error) => { console.log(error.code) })`

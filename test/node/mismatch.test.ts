@@ -4,7 +4,7 @@
  */
 import { connect } from 'node:net'
 import test from 'tape'
-import { createBus, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
+import { createBus, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
 import { RepeatFilter } from '../../lib/node/links/link-refusals.js'
 import { slow } from '../support/slow.js'
 import { codeOf } from '../support/stores.js'

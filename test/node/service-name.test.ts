@@ -3,7 +3,7 @@
  * and its hosts change over time.
  */
 import test, { type Test } from 'tape'
-import { memory, tcp, type GossipNode, type Lookup, type Transport } from '../../lib/node/index.js'
+import { memory, tcp, type GossipNode, type Lookup, type Transport } from '../../lib/entries/node.js'
 import { codeOf } from '../support/stores.js'
 import { next, nodeOf, until } from '../support/nodes.js'
 

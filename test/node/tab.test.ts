@@ -13,9 +13,9 @@ import {
   type BrowserStoreOptions,
   type Port,
   type SmallNode
-} from '../../lib/node/browser/index.js'
-import { register } from '../../lib/host/store/handles/index.js'
-import { createKeys, signed } from '../../lib/signed/index.js'
+} from '../../lib/entries/browser.js'
+import { register } from '../../lib/entries/kinds.js'
+import { createKeys, signed } from '../../lib/entries/signed.js'
 import { until } from '../support/nodes.js'
 import { codeOf } from '../support/thrown.js'
 

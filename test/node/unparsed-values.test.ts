@@ -3,8 +3,8 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import test, { type Test } from 'tape'
-import { expiringRegister } from '../../lib/host/store/handles/index.js'
-import { memory, type GossipNode, type NodeOptions } from '../../lib/node/index.js'
+import { expiringRegister } from '../../lib/entries/kinds.js'
+import { memory, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
 import { listening, nodeOf, until } from '../support/nodes.js'
 import { FakePeer } from '../support/stores.js'
 

@@ -3,10 +3,10 @@
  */
 import { createHash } from 'node:crypto'
 import test from 'tape'
-import { createPub } from '../../lib/admission/index.js'
-import { roomsInPostgres } from '../../lib/postgres/index.js'
+import { createPub } from '../../lib/entries/pub.js'
+import { roomsInPostgres } from '../../lib/entries/postgres.js'
 import { functionsSql, schemaRevision, tablesSql } from '../../lib/postgres/sql/schema.js'
-import { createRooms } from '../../lib/rooms/index.js'
+import { createRooms } from '../../lib/entries/rooms.js'
 import { rejection } from '../rooms/hand.js'
 import { slow } from '../support/slow.js'
 import { pglite } from './pglite.js'

@@ -4,7 +4,7 @@
 import { PassThrough } from 'node:stream'
 import test from 'tape'
 import { limits } from '../../lib/base/limits.js'
-import { pubOptions } from '../../lib/private/index.js'
+import { pubOptions } from '../../lib/entries/private.js'
 import { boxBytesMax } from '../../lib/private/sizes.js'
 import { doneIn } from '../support/clock.js'
 import { slow } from '../support/slow.js'

@@ -3,7 +3,7 @@
  */
 import { Boxes, type Content } from '../../lib/private/boxes.js'
 import type { Cipher, CipherKeys } from '../../lib/private/cipher.js'
-import { openGroup } from '../../lib/private/index.js'
+import { openGroup } from '../../lib/entries/private.js'
 import { Secret } from '../../lib/private/secret.js'
 
 /** Returns the block of vectors in the text of docs/spec/protocol.md. */

@@ -6,7 +6,7 @@ import { readdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
 import test, { type Test } from 'tape'
-import { check, renew, type Renewed } from '../../lib/journal/index.js'
+import { check, renew, type Renewed } from '../../lib/entries/journal.js'
 import { exportOf, filesOf, placeOf, withHost } from '../journal/renew/folders.js'
 import { hosted, listening, run, says } from '../support/built.js'
 

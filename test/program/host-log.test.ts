@@ -10,7 +10,7 @@ import { HostLog } from '../../program/host/log.js'
 import { reasonOf } from '../../program/common/link-failure.js'
 import { Terminal } from '../../program/common/terminal.js'
 import { GossipError } from '../../lib/base/errors.js'
-import { createNode, type NodeOptions } from '../../lib/node/index.js'
+import { createNode, type NodeOptions } from '../../lib/entries/node.js'
 import { hosted, run } from '../support/built.js'
 import { Clock, doneIn } from '../support/clock.js'
 

@@ -3,7 +3,7 @@
  */
 import test, { type Test } from 'tape'
 import { argsMax, newsMax, patternMax, requestBytesMax, settleMsMax, watchersMax } from '../../program/common/limits.js'
-import { createNode, type GossipNode } from '../../lib/node/index.js'
+import { createNode, type GossipNode } from '../../lib/entries/node.js'
 import { program, run } from '../support/built.js'
 import { Program } from '../support/program.js'
 import { ask, events, post, read, relayed, served, until } from '../support/requests.js'

@@ -8,7 +8,7 @@ import test from 'tape'
 import { newHost } from '../../lib/journal/level/indexed-db.js'
 import { scratchFolder } from '../support/scratch.js'
 import { limits } from '../../lib/base/limits.js'
-import { createNode, type GossipNode } from '../../lib/node/index.js'
+import { createNode, type GossipNode } from '../../lib/entries/node.js'
 import { run } from '../support/built.js'
 import { ask, post, read, served, until } from '../support/requests.js'
 

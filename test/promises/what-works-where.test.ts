@@ -3,9 +3,9 @@
  */
 import test from 'tape'
 import { createStore, type Store, type StoreOptions } from '../../index.js'
-import { register, set } from '../../lib/host/store/handles/index.js'
-import { access, audits, bounds, createStore as createPageStore, query, values } from '../../lib/node/browser/index.js'
-import { allParts, createRooms, type AnyRooms, type RoomOptions, type RoomsOptions } from '../../lib/rooms/index.js'
+import { register, set } from '../../lib/entries/kinds.js'
+import { access, audits, bounds, createStore as createPageStore, query, values } from '../../lib/entries/browser.js'
+import { allParts, createRooms, type AnyRooms, type RoomOptions, type RoomsOptions } from '../../lib/entries/rooms.js'
 import { createRooms as createPageRooms } from '../../lib/rooms/page/index.js'
 import { codeOf } from '../support/thrown.js'
 import { features, type OpenPeer, type Probe } from './features.js'

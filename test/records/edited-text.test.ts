@@ -4,7 +4,7 @@
 import pull from 'pull-stream'
 import test from 'tape'
 import type { Frame, Store } from '../../index.js'
-import { records } from '../../lib/records/index.js'
+import { records } from '../../lib/entries/records.js'
 import { ann, bob, carl, hostOf, meet } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'
 import { storeAt } from '../support/stores.js'

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict'
 import { createStore, link, type Store } from '../../index.js'
 import { hiddenIdentitiesOf } from '../../lib/host/core/hidden-identities.js'
-import { asStored, records, type FieldKey, type Records, type StandardSchema } from '../../lib/records/index.js'
+import { asStored, records, type FieldKey, type Records, type StandardSchema } from '../../lib/entries/records.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Machine } from '../journal/image/machine.js'
 import { ann, bob, hostOf } from '../signed/hosts.js'

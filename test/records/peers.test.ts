@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createGossip, createStore, type Store } from '../../index.js'
-import { records } from '../../lib/records/index.js'
+import { records } from '../../lib/entries/records.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Shelf } from '../../lib/sim/journal.js'
 import { Club } from '../private/groups.js'

@@ -7,7 +7,7 @@ import test, { type Test } from 'tape'
 import * as v from 'valibot'
 import { z } from 'zod'
 import { keyedId } from '../../lib/records/format.js'
-import { presence, records } from '../../lib/records/index.js'
+import { presence, records } from '../../lib/entries/records.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'
@@ -122,7 +122,7 @@ test('stores a field whose name is too long to edit, warns once, and refuses onl
 function outputOf(program: string): string {
   const code = `
     import { createStore } from './index.ts'
-    import { records } from './lib/records/index.ts'
+    import { records } from './lib/entries/records.ts'
     process.emitWarning = (text) => console.log(/in place/.test(text) ? 'warned' : text)
     const store = createStore({ host: 'ann' })
     const list = records(store, 'row/')

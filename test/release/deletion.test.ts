@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import type * as Main from '../../index.js'
-import type * as Nodes from '../../lib/node/index.js'
-import { budget } from '../../lib/host/store/handles/index.js'
+import type * as Nodes from '../../lib/entries/node.js'
+import { budget } from '../../lib/entries/kinds.js'
 import { link } from '../../index.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Shelf } from '../../lib/sim/journal.js'

@@ -4,7 +4,7 @@
 import test from 'tape'
 import * as Main from '../../index.js'
 import { link, type Store, type StoreOptions } from '../../index.js'
-import * as Signing from '../../lib/signed/index.js'
+import * as Signing from '../../lib/entries/signed.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { net, person } from '../signed/hosts.js'
 import { seedsOf, toldOf } from '../sim/seeds.js'

@@ -10,17 +10,18 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, sep } from 'node:path'
+import { basename, join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { runInThisContext } from 'node:vm'
 import { gzipSync } from 'node:zlib'
 import { buildSync } from 'esbuild'
 import { engine } from '../../scripts/engine.mjs'
+import { entriesIn } from '../../scripts/entries.mjs'
 import { cleanEnv, install, pack, sh } from '../support/package.mjs'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const packageJson = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
-const entries = Object.keys(packageJson.exports).filter((entry) => entry !== './package.json')
+const entries = Object.keys(entriesIn(root))
 
 /** Runs a tool of ours, without an npm around it. */
 function tool(path, ...args) {
@@ -49,7 +50,7 @@ function filesOf(folder) {
 
 function checkFiles(files) {
   const allowed =
-    /^(dist\/(esm|cjs)\/(lib\/|index\.|package\.json$)|dist\/(cjs\/)?node\/([a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|openapi\.json|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|example\/friends\/(club\/.*\.js|[\w-]+\.(js|html|css)|package\.json)$|pull-net\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md|UPGRADING\.md)$)/
+    /^(dist\/(esm|cjs)\/(lib\/|index\.|package\.json$)|dist\/(cjs\/)?node\/(index|package|entries\/[a-z.-]+|part-[0-9A-Z]+)\.js(on)?$|dist\/cli\/(pull-gossip\.js|main\.js|package\.json|LICENSES\.txt|openapi\.json|page\/(index\.html|page\.js|page\.css|icon\.svg))$|docs\/|example\/friends\/(club\/.*\.js|[\w-]+\.(js|html|css)|package\.json)$|pull-net\/|(package\.json|README\.md|LICENSE|CHANGELOG\.md|SECURITY\.md|UPGRADING\.md)$)/
   assert.deepEqual(
     files.filter((path) => !allowed.test(path) || path.includes('.test.')),
     [],
@@ -64,6 +65,12 @@ function checkFiles(files) {
   ]) {
     assert.ok(files.includes(path), `the tarball lacks ${path}`)
   }
+}
+
+/** The build removes what no entry reaches, such as the code of a file that has only types. */
+function checkPruned(files) {
+  const unreached = ['dist/esm/lib/base/schema.js', 'dist/cjs/lib/base/schema.js', 'dist/cjs/lib/rooms/page/index.d.ts']
+  assert.deepEqual(unreached.filter((path) => files.includes(path)), [], 'the tarball holds files that no entry reaches')
 }
 
 /** React Native's Babel preset refuses static blocks. The compiler also makes them of static and computed fields. */
@@ -182,6 +189,48 @@ function checkNames(esm, cjs) {
   }
 }
 
+/** Prints those of the specifiers that lead to a file, by `import` or by `require`. */
+const resolving = `
+    import { existsSync, readFileSync } from 'node:fs'
+    import { createRequire } from 'node:module'
+    const ways = [(one) => existsSync(new URL(import.meta.resolve(one))), createRequire(import.meta.url).resolve]
+    const isFound = (one) => ways.some((way) => { try { return way(one) } catch { return false } })
+    console.log(JSON.stringify(JSON.parse(readFileSync('specifiers.json', 'utf8')).filter(isFound)))`
+
+/** The pattern in `exports` takes any name. Tries the paths of the package's other files, with Node and with a bundler. */
+function checkInternals(project, files) {
+  const chunk = basename(files.find((path) => path.startsWith('dist/node/part-')), '.js')
+  const paths = [
+    'index',
+    chunk,
+    `../${chunk}`,
+    'entries/node',
+    'node.js',
+    'rooms/page/index',
+    '../rooms/page/index',
+    'lib/base/errors',
+    'dist/node/index.js',
+    'dist/esm/lib/base/errors.js'
+  ]
+  const specifiers = ['kinds', ...paths].map((path) => `pull-gossip/${path}`)
+  writeFileSync(join(project, 'specifiers.json'), JSON.stringify(specifiers))
+  writeFileSync(join(project, 'resolving.mjs'), resolving)
+  assert.deepEqual(JSON.parse(sh('node resolving.mjs', project)), ['pull-gossip/kinds'], 'Node finds an internal file')
+  const isBundled = (specifier) => {
+    try {
+      return buildSync({
+        stdin: { contents: `import '${specifier}'`, resolveDir: project },
+        bundle: true,
+        write: false,
+        logLevel: 'silent'
+      }).errors.length === 0
+    } catch (error) {
+      return !error.message.includes(`Could not resolve "${specifier}"`)
+    }
+  }
+  assert.deepEqual(specifiers.filter(isBundled), ['pull-gossip/kinds'], 'a bundler finds an internal file')
+}
+
 /** Bundles a page in the project, and compares its size with the docs. Bundlers leave out unused files only where the nearest package.json allows it. */
 function checkPageSize(project) {
   const docs = readFileSync(join(root, 'docs/reference/bundle-size.md'), 'utf8')
@@ -266,9 +315,7 @@ function checkNodeTypes(project) {
 
 /** Compiles a module that imports every entry as projects did before there was an exports map. Compilers before 5.7 know no generic typed arrays. */
 function checkOldTypes(project, files) {
-  const specifiers = Object.entries(packageJson.exports).flatMap((
-    [path, target]
-  ) => (typeof target === 'string' ? [] : [path.replace('.', 'pull-gossip')]))
+  const specifiers = entries.map((entry) => `pull-gossip${entry.slice(1)}`)
   writeFileSync(
     join(project, 'older.ts'),
     specifiers.map((specifier, i) => `export * as entry${i} from '${specifier}'\n`).join('')
@@ -291,6 +338,7 @@ try {
   const project = join(folder, 'project')
   const files = filesOf(install(tarball, project))
   checkFiles(files)
+  checkPruned(files)
   checkSyntax(join(project, 'node_modules/pull-gossip'), files)
   tool('node_modules/publint/src/cli.js', 'run', '--strict', tarball)
   tool('test/release/judges/resolutions.mjs', project)
@@ -299,6 +347,7 @@ try {
   checkNames(esm, load('commonjs', project))
   checkErrors(project)
   checkBundles(project)
+  checkInternals(project, files)
   checkPageSize(project)
   checkPageRooms(project, esm['pull-gossip/rooms'].names)
   checkPageTypes(project)

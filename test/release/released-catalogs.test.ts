@@ -3,8 +3,8 @@
  * today's package. The members and the pub upgrade in either order.
  */
 import test from 'tape'
-import type * as Pubs from '../../lib/admission/index.js'
-import type * as Members from '../../lib/groups/index.js'
+import type * as Pubs from '../../lib/entries/pub.js'
+import type * as Members from '../../lib/entries/groups.js'
 import { join } from '../admission/town.js'
 import { eventually } from '../support/deadline.js'
 import { forEachRelease, isAtLeast, openToday, type Project } from '../support/released.js'

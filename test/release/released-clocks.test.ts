@@ -17,8 +17,8 @@ const options = { skip: why !== null && lack(why) }
 /** The pub and one member run 0.6.0. `finish` upgrades that member. */
 async function mixedGroup(seed: number): Promise<Required<Omit<Setting, 'prefix'>>> {
   if (project === null) throw new Error(why)
-  const { createRooms: create } = await project.load<typeof import('../../lib/rooms/index.js')>('./rooms')
-  const { openGroup } = await project.load<typeof import('../../lib/private/index.js')>('./private')
+  const { createRooms: create } = await project.load<typeof import('../../lib/entries/rooms.js')>('./rooms')
+  const { openGroup } = await project.load<typeof import('../../lib/entries/private.js')>('./private')
   const group = await openGroup(secretOf('first'))
   const circle = await Circle.open(seed)
   const { world, room } = circle

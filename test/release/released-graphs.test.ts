@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import * as main from '../../index.js'
-import * as signing from '../../lib/signed/index.js'
+import * as signing from '../../lib/entries/signed.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { madeUp } from '../signed/graph/world.js'
 import { link, net, person, type Person } from '../signed/hosts.js'

@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import { createStore } from '../../index.js'
-import { openJournal } from '../../lib/journal/index.js'
-import { pubOptions } from '../../lib/private/index.js'
+import { openJournal } from '../../lib/entries/journal.js'
+import { pubOptions } from '../../lib/entries/private.js'
 import { Club } from '../private/groups.js'
 import { lack } from '../support/lack.js'
 import { openRelease } from '../support/released.js'
@@ -38,7 +38,7 @@ test("is refused by 0.4.0, and stays whole, when the journal is a group's", opti
   await first.close()
 
   const old = await load<typeof import('../../index.js')>('.')
-  const journal = await (await load<typeof import('../../lib/journal/index.js')>('./journal')).openJournal(folder)
+  const journal = await (await load<typeof import('../../lib/entries/journal.js')>('./journal')).openJournal(folder)
   t.throws(() => old.createStore({ host: 'ann', journal }), /ERR_JOURNAL/)
   await new Promise((resolve) => journal.close(resolve))
 

@@ -5,16 +5,16 @@
 import { Writable } from 'node:stream'
 import test from 'tape'
 import { createStore, link, type Store } from '../../index.js'
-import { openJournal } from '../../lib/journal/index.js'
-import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/host/store/handles/index.js'
+import { openJournal } from '../../lib/entries/journal.js'
+import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/entries/kinds.js'
 import { Clock } from '../support/clock.js'
 import { lack } from '../support/lack.js'
 import { openRelease, versions, type Project, type Version } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'
 
 type Main = typeof import('../../index.js')
-type Journals = typeof import('../../lib/journal/index.js')
-type Kinds = typeof import('../../lib/host/store/handles/index.js')
+type Journals = typeof import('../../lib/entries/journal.js')
+type Kinds = typeof import('../../lib/entries/kinds.js')
 
 async function playUnknown(project: Project): Promise<void> {
   const old = await project.load<Main>('.')

@@ -3,10 +3,10 @@
  */
 import { cpSync } from 'node:fs'
 import test, { type Test } from 'tape'
-import { createPub, type Pub } from '../../lib/admission/index.js'
+import { createPub, type Pub } from '../../lib/entries/pub.js'
 import { ignore } from '../../lib/base/pull.js'
-import { createGroups, type Groups } from '../../lib/groups/index.js'
-import { roomOf } from '../../lib/private/index.js'
+import { createGroups, type Groups } from '../../lib/entries/groups.js'
+import { roomOf } from '../../lib/entries/private.js'
 import { join } from '../admission/town.js'
 import { eventually } from '../support/deadline.js'
 import { lack } from '../support/lack.js'

@@ -2,9 +2,9 @@
  * Admission beside 0.5.0: its members use today's pub, and today's members know its pub for what it is.
  */
 import test from 'tape'
-import { createPub } from '../../lib/admission/index.js'
+import { createPub } from '../../lib/entries/pub.js'
 import { PubRequests } from '../../lib/admission/requests.js'
-import { createRooms } from '../../lib/rooms/index.js'
+import { createRooms } from '../../lib/entries/rooms.js'
 import { join, outcomeOf } from '../admission/town.js'
 import { lack } from '../support/lack.js'
 import { openRelease } from '../support/released.js'
@@ -15,8 +15,8 @@ const { project, why } = openRelease('0.5.0')
 test('serves an admitted group to a member of 0.5.0, and asks a pub of 0.5.0 nothing', { skip: lack(why) }, async (t) => {
   if (project === null) throw new Error(why)
   const old = {
-    ...await project.load<typeof import('../../lib/rooms/index.js')>('./rooms'),
-    ...await project.load<typeof import('../../lib/private/index.js')>('./private')
+    ...await project.load<typeof import('../../lib/entries/rooms.js')>('./rooms'),
+    ...await project.load<typeof import('../../lib/entries/private.js')>('./private')
   }
   const group = await old.openGroup(await old.createSecret())
   const pub = await createPub({ host: 'pub', journal: scratchFolder() })

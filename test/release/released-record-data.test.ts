@@ -4,9 +4,9 @@
  */
 import test, { type Test } from 'tape'
 import type * as Main from '../../index.js'
-import type * as Journal from '../../lib/journal/index.js'
-import type * as Records from '../../lib/records/index.js'
-import type * as Signed from '../../lib/signed/index.js'
+import type * as Journal from '../../lib/entries/journal.js'
+import type * as Records from '../../lib/entries/records.js'
+import type * as Signed from '../../lib/entries/signed.js'
 import { eventually } from '../support/deadline.js'
 import { forEachRelease, isAtLeast, openToday, type Project } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'

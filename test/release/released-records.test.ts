@@ -2,7 +2,7 @@
  * Tests records in the packed package, and through hosts of released versions, which know only their registers.
  */
 import test from 'tape'
-import { records } from '../../lib/records/index.js'
+import { records } from '../../lib/entries/records.js'
 import { holdsText } from '../records/lists.js'
 import { meet } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'

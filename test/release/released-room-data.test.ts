@@ -4,8 +4,8 @@
  */
 import { ClassicLevel } from 'classic-level'
 import test, { type Test } from 'tape'
-import type * as Private from '../../lib/private/index.js'
-import type * as Rooms from '../../lib/rooms/index.js'
+import type * as Private from '../../lib/entries/private.js'
+import type * as Rooms from '../../lib/entries/rooms.js'
 import { eventually } from '../support/deadline.js'
 import { forEachRelease, isAtLeast, openToday, type Project } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'

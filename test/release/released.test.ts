@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'tape'
 import { manualPathsIn } from '../docs/pages.js'
+import { entriesIn } from '../../scripts/entries.mjs'
 import { freePort } from '../support/loopback.js'
 import { forEachRelease, isAtLeast, node, openToday, type Format, type Project, type Version } from '../support/released.js'
 import { deadlineMs } from '../support/deadline.js'
@@ -14,7 +15,6 @@ import { deadlineMs } from '../support/deadline.js'
 type Line = [label: string, value: unknown]
 /** The lines of each program by its name, and what went wrong. */
 type Output = { lines: Map<string, Line[]>; err: string }
-type Exports = Record<string, { require: { types: string } }>
 
 /** The first release that can run a program, if that is not 0.1.0. */
 const leastVersions: Record<string, Version> = {
@@ -63,8 +63,8 @@ function examplesOf(folder: string, page: string): string[] {
 
 /** Each entry of a package: the name that programs import, and the file of its types. */
 function entriesOf(project: Project): { name: string; types: string }[] {
-  const { './package.json': _, ...exports } = (JSON.parse(project.text('package.json')) as { exports: Exports }).exports
-  return Object.entries(exports).map(([entry, { require }]) => ({ name: `pull-gossip${entry.slice(1)}`, types: require.types }))
+  const entries = Object.entries(entriesIn(project.path('')))
+  return entries.map(([entry, { require }]) => ({ name: `pull-gossip${entry.slice(1)}`, types: require.types }))
 }
 
 /** For each entry, a module that imports every name that the entry's types export. */

@@ -26,18 +26,18 @@ const features = {
   server: /^lib\/(client\/server|rooms\/clients|journal\/file)\//
 }
 
-const pages: [names: string, folder: string, expected: (keyof typeof features)[]][] = [
-  ['createClient', 'client', []],
-  ['createNode, createStore, openJournal', 'node/browser', []],
-  ['keepNode', 'node/browser', ['handover', 'packs', 'kept']],
-  ['createRooms', 'rooms/page', ['rooms', 'packs']],
-  ['createRooms, allParts', 'rooms/page', ['rooms', 'packs']],
-  ['createRooms, takeover', 'rooms/page', ['rooms', 'handover', 'packs', 'takeover']],
-  ['records', 'records', ['records']],
-  ['signed, createKeys', 'signed', ['signed']],
-  ['signed, followGraph', 'signed', ['signed', 'graph']],
-  ['openGroup', 'private', ['encryption']],
-  ['createGroups', 'groups/page', ['rooms', 'handover', 'packs', 'encryption', 'groups', 'admission']]
+const pages: [names: string, file: string, expected: (keyof typeof features)[]][] = [
+  ['createClient', 'entries/client', []],
+  ['createNode, createStore, openJournal', 'entries/browser', []],
+  ['keepNode', 'entries/browser', ['handover', 'packs', 'kept']],
+  ['createRooms', 'rooms/page/index', ['rooms', 'packs']],
+  ['createRooms, allParts', 'rooms/page/index', ['rooms', 'packs']],
+  ['createRooms, takeover', 'rooms/page/index', ['rooms', 'handover', 'packs', 'takeover']],
+  ['records', 'entries/records', ['records']],
+  ['signed, createKeys', 'entries/signed', ['signed']],
+  ['signed, followGraph', 'entries/signed', ['signed', 'graph']],
+  ['openGroup', 'entries/private', ['encryption']],
+  ['createGroups', 'groups/page/index', ['rooms', 'handover', 'packs', 'encryption', 'groups', 'admission']]
 ]
 
 /** Returns the files whose code is left after tree shaking. */
@@ -48,9 +48,9 @@ async function filesIn(contents: string): Promise<string[]> {
   return inputs.filter(([, { bytesInOutput }]) => bytesInOutput > 0).map(([file]) => file)
 }
 
-for (const [names, folder, expected] of pages) {
+for (const [names, file, expected] of pages) {
   test(`bundles no other feature when a page imports ${names}`, slow, async (t) => {
-    const files = await filesIn(`export { ${names} } from './lib/${folder}/index.js'`)
+    const files = await filesIn(`export { ${names} } from './lib/${file}.js'`)
     const found = Object.entries(features).filter(([, pattern]) => files.some((file) => pattern.test(file)))
     t.deepEqual(found.map(([feature]) => feature), expected)
   })

@@ -81,9 +81,19 @@ test('reports an import between two modules of one layer', (t) => {
 
 test('lets the club import only entries, and nothing import the club', (t) => {
   const from = (path: string) => ({ 'lib/club/page/club.ts': `import '../../${path}.js'`, [`lib/${path}.ts`]: 'export {}' })
-  each(t, [], { 'an entry': from('signed/index') })
+  each(t, [], { 'an entry': from('entries/signed') })
   each(t, ['port'], { 'an inner file': from('signed/reach') })
   each(t, ['up'], { 'a node': { 'lib/node/node.ts': "import '../club/page/club.js'", 'lib/club/page/club.ts': 'export {}' } })
+  t.end()
+})
+
+test('lets only the club and the program import an entry', (t) => {
+  const from = (path: string, name: string) => ({
+    [path]: `import '${'../'.repeat(path.split('/').length - 1)}lib/entries/${name}.js'`,
+    [`lib/entries/${name}.ts`]: 'export {}'
+  })
+  each(t, [], { 'the program': from('program/a.ts', 'signed') })
+  each(t, ['up'], { 'groups': from('lib/groups/a.ts', 'rooms'), 'an adapter in the program': from('program/a.ts', 'react') })
   t.end()
 })
 

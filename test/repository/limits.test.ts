@@ -14,7 +14,7 @@ const ofSignedStores = ['livesMax', 'followsMax', 'comparisonsMax']
 
 test('finds a call of edge for each limit in a file limits.test.ts', (t) => {
   const folders = readdirSync(join(root, 'lib'), { withFileTypes: true })
-    .filter((one) => one.isDirectory())
+    .filter((one) => one.isDirectory() && one.name !== 'entries')
     .map(({ name }) => join(root, 'test', name))
   const tested = folders
     .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))

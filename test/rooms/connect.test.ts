@@ -5,11 +5,17 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { MemoryLevel } from 'memory-level'
 import test, { type Test } from 'tape'
 import { createStore } from '../../index.js'
-import { replicate } from '../../lib/adapters/stream/index.js'
+import { replicate } from '../../lib/entries/stream.js'
 import { createCore } from '../../lib/host/core/create.js'
-import { tcp, tls, ws, type Transport } from '../../lib/node/index.js'
-import { createSecret, openGroup, pubOptions } from '../../lib/private/index.js'
-import { createRooms, journalsInFolder, journalsInLevel, type RoomsConnection, type RoomsOptions } from '../../lib/rooms/index.js'
+import { tcp, tls, ws, type Transport } from '../../lib/entries/node.js'
+import { createSecret, openGroup, pubOptions } from '../../lib/entries/private.js'
+import {
+  createRooms,
+  journalsInFolder,
+  journalsInLevel,
+  type RoomsConnection,
+  type RoomsOptions
+} from '../../lib/entries/rooms.js'
 import { processNetwork } from '../../lib/rooms/process-network.js'
 import { startRooms } from '../../lib/rooms/start.js'
 import { Authority, skip as noOpenssl } from '../support/certificates.js'

@@ -4,9 +4,9 @@
 import { once } from 'node:events'
 import test from 'tape'
 import { WebSocket } from 'ws'
-import { replicate } from '../../lib/adapters/stream/index.js'
-import { createClient } from '../../lib/client/index.js'
-import { createSecret, openGroup, pubOptions } from '../../lib/private/index.js'
+import { replicate } from '../../lib/entries/stream.js'
+import { createClient } from '../../lib/entries/client.js'
+import { createSecret, openGroup, pubOptions } from '../../lib/entries/private.js'
 import { until } from '../support/nodes.js'
 import { Site } from './tenants.js'
 

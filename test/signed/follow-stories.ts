@@ -5,7 +5,7 @@
 import { deepEqual, equal, ok } from 'node:assert'
 import { createHash } from 'node:crypto'
 import type { Frame, Source } from '../../index.js'
-import { identityOf } from '../../lib/signed/index.js'
+import { identityOf } from '../../lib/entries/signed.js'
 import { Clock } from '../support/clock.js'
 import { ann, bob, carl, eve, hostOf, link, meet, type Host, type Person } from './hosts.js'
 

@@ -6,8 +6,8 @@
  */
 import { AssertionError, ok } from 'node:assert'
 import { createBus, isGossipError, type Bus, type Frame, type Source } from '../../index.js'
-import { slidingWindow } from '../../lib/host/store/handles/index.js'
-import type { Identity } from '../../lib/signed/index.js'
+import { slidingWindow } from '../../lib/entries/kinds.js'
+import type { Identity } from '../../lib/entries/signed.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'

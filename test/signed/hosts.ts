@@ -8,7 +8,7 @@ import { createStore, type Frame, type Store, type StoreOptions } from '../../in
 import type { Time } from '../../lib/base/time.js'
 import type { Cryptography } from '../../lib/protocol/signed/cryptography.js'
 import { Follows } from '../../lib/protocol/signed/follows.js'
-import { identityOf, type Identity } from '../../lib/signed/index.js'
+import { identityOf, type Identity } from '../../lib/entries/signed.js'
 import { nodeCryptography } from '../../lib/signed/node-crypto.js'
 import { Signed } from '../../lib/signed/signed.js'
 import { Chance } from '../../lib/sim/chance.js'

@@ -5,8 +5,8 @@
  * agree, except on the forged data that `Foes.spares` selects.
  */
 import test from 'tape'
-import { Chance, Network, pairsOf } from '../../lib/sim/index.js'
-import type { SimHost } from '../../lib/sim/index.js'
+import { Chance, Network, pairsOf } from '../../lib/entries/sim.js'
+import type { SimHost } from '../../lib/entries/sim.js'
 import { agreement, checks, faultsOf, merge } from '../../lib/sim/checks/all.js'
 import type { Check } from '../../lib/sim/checks/all.js'
 import { entriesIn } from '../../lib/sim/checks/bounds.js'

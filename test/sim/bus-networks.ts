@@ -1,7 +1,7 @@
 /**
  * Random networks of buses in which everything fails. Some have room for all events, others for few.
  */
-import { checks, faultsOf, Simulation } from '../../lib/sim/index.js'
+import { checks, faultsOf, Simulation } from '../../lib/entries/sim.js'
 import { rough } from './checked-networks.js'
 
 /** How long a host may be cut off, or catch up: the slowest links take some seconds for the events that a host missed. */

@@ -1,8 +1,8 @@
 /**
  * Random networks of real stores in which everything fails, while all checks watch.
  */
-import { checks, faultsOf, Simulation } from '../../lib/sim/index.js'
-import type { LinkOptions, Report, SimulationOptions, Topology } from '../../lib/sim/index.js'
+import { checks, faultsOf, Simulation } from '../../lib/entries/sim.js'
+import type { LinkOptions, Report, SimulationOptions, Topology } from '../../lib/entries/sim.js'
 
 export const shapes: readonly Topology[] = ['line', 'ring', 'star', 'mesh', 'sites', 'random:4', 'world:4']
 

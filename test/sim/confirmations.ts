@@ -9,7 +9,7 @@
  */
 import { createStore, type Duplex, type Store } from '../../index.js'
 import type { Journal } from '../../lib/protocol/persistence/journal.js'
-import { createRooms } from '../../lib/rooms/index.js'
+import { createRooms } from '../../lib/entries/rooms.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Shelf } from '../../lib/sim/journal.js'
 import { hour, minute, second, WorldTime } from '../promises/world/time.js'

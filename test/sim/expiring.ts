@@ -5,9 +5,9 @@
  * and must behave like one Redis. At the end, no host may hold anything.
  */
 import { replicaOf } from '../../lib/sim/checks/check.js'
-import { Network, type SimHost } from '../../lib/sim/index.js'
-import { expiringCounter, expiringRegister, slidingWindow } from '../../lib/host/store/handles/index.js'
-import type { ExpiringCounter, ExpiringRegister, SlidingWindow } from '../../lib/host/store/handles/index.js'
+import { Network, type SimHost } from '../../lib/entries/sim.js'
+import { expiringCounter, expiringRegister, slidingWindow } from '../../lib/entries/kinds.js'
+import type { ExpiringCounter, ExpiringRegister, SlidingWindow } from '../../lib/entries/kinds.js'
 import { codeOf } from '../support/thrown.js'
 
 export type ExpiringOptions = {

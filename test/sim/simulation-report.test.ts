@@ -13,7 +13,7 @@ import {
   type LinkOptions,
   type Report,
   type SimHost
-} from '../../lib/sim/index.js'
+} from '../../lib/entries/sim.js'
 import { argsOf } from '../support/program.js'
 import { slow } from '../support/slow.js'
 

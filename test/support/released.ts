@@ -14,6 +14,7 @@ import { basename, dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { transformSync } from 'esbuild'
 import test from 'tape'
+import { entriesIn } from '../../scripts/entries.mjs'
 import { deadlineMs } from './deadline.js'
 import { lack } from './lack.js'
 import { linkFolder } from './link-folder.mjs'
@@ -62,8 +63,7 @@ export class Project {
 
   /** Imports an entry as bundlers find it: `load('./node')`. Its file differs between versions. */
   load<Entry>(entry: string): Promise<Entry> {
-    const { exports } = JSON.parse(this.text('package.json')) as { exports: Record<string, { import: { default: string } }> }
-    const file = exports[entry]?.import.default
+    const file = entriesIn(this.path(''))[entry]?.import.default
     if (file === undefined) throw new Error(`this version has no entry ${entry}`)
     return import(pathToFileURL(this.path(file)).href) as Promise<Entry>
   }

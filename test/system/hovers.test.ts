@@ -6,7 +6,8 @@ import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import test, { type Test } from 'tape'
 import ts from 'typescript-5'
-import { manifest, root } from '../docs/pages.js'
+import { entriesIn } from '../../scripts/entries.mjs'
+import { root } from '../docs/pages.js'
 import { profileOf } from '../support/browser.js'
 import { holds, skip as withoutBrowser } from '../support/chromium.js'
 import { eventually } from '../support/deadline.js'
@@ -70,9 +71,7 @@ async function printedInPage(t: Test, example: string): Promise<string[]> {
 }
 
 test('shows an example in the hover of each factory', (t) => {
-  const imports = Object.entries(manifest.exports).flatMap(([, target]) =>
-    typeof target === 'string' ? [] : [today.path(target.require.types)]
-  )
+  const imports = Object.values(entriesIn(today.path(''))).map(({ require }) => today.path(require.types))
   const program = ts.createProgram(imports, { module: ts.ModuleKind.NodeNext, noLib: true, types: [] })
   const checker = program.getTypeChecker()
   const exported = imports.flatMap((path) =>

@@ -2,7 +2,7 @@
  * Tests that a dial of several addresses leaves only one connection open.
  */
 import test from 'tape'
-import type { Connection } from '../../lib/node/index.js'
+import type { Connection } from '../../lib/entries/node.js'
 import { joined } from '../../lib/transport/pipe.js'
 import { race } from '../../lib/transport/race.js'
 import { Clock, runPromises } from '../support/clock.js'

@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream'
 import pull from 'pull-stream'
 import toPull from 'stream-to-pull-stream'
 import test from 'tape'
-import { connect, createServer, type Connection } from '../../lib/transport/tcp.js'
+import { connect, createServer, type Connection } from '../../lib/entries/tcp.js'
 
 type Ends = Pick<Connection, 'source' | 'sink'>
 

@@ -4,7 +4,7 @@
 import { limits } from '../../base/limits.js'
 import type { Authorize } from '../../host/core/authority.js'
 import { createStore, type Store } from '../../host/store/store.js'
-import { openJournal } from '../../journal/index.js'
+import { openJournal } from '../../journal/open.js'
 import type { Journal } from '../../protocol/persistence/journal.js'
 import { isIdentity, ownerOf, type Identity } from '../../protocol/signed/identity.js'
 import { ForeignJournalError } from '../../protocol/signed/seal-journal.js'

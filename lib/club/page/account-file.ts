@@ -1,7 +1,7 @@
 /**
  * Saves an account to a text file, reads such a file, and switches between accounts.
  */
-import type { Identity, Keys } from '../../signed/index.js'
+import type { Identity, Keys } from '../../entries/signed.js'
 import { Refusal } from '../shared/refusal.js'
 import type { Account } from './account.js'
 import { browser } from './browser.js'

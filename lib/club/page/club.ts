@@ -2,9 +2,9 @@
  * Implements `Club`, an app's one handle on the account, its membership and its photos.
  */
 import { check, text } from '../../base/option-rules.js'
-import { register } from '../../host/store/handles/index.js'
-import type { BasicStore } from '../../node/browser/index.js'
-import type { FollowGraph, Identity, Signed } from '../../signed/index.js'
+import { register } from '../../entries/kinds.js'
+import type { BasicStore } from '../../entries/browser.js'
+import type { FollowGraph, Identity, Signed } from '../../entries/signed.js'
 import { Refusal } from '../shared/refusal.js'
 import { importAccount, keysInFile, otherAccounts, saveAccount, switchAccount, type ConfirmSwitch } from './account-file.js'
 import type { Account, Session } from './account.js'

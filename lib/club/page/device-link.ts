@@ -4,7 +4,7 @@
  * Browsers and messengers remember links. So the link does not contain the account, but a key to an
  * encrypted copy, which the pub gives out once, within ten minutes (server/handovers.ts).
  */
-import type { Keys } from '../../signed/index.js'
+import type { Keys } from '../../entries/signed.js'
 import { post, type Login } from '../shared/login.js'
 import { hashOf, hexOf } from '../shared/photo-rows.js'
 import { Refusal } from '../shared/refusal.js'

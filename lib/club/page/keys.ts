@@ -3,7 +3,7 @@
  *
  * Under a name is the account in use, and under `NAME former` a list of those that it has replaced.
  */
-import { createKeys, signed, type Identity, type Keys } from '../../signed/index.js'
+import { createKeys, signed, type Identity, type Keys } from '../../entries/signed.js'
 import { browser, event } from './browser.js'
 import { Notes } from './notes.js'
 

@@ -5,8 +5,8 @@
  * An account neither logs in nor connects until its user has chosen it. Otherwise each opened
  * invitation would leave a member behind, through which a removed person could return.
  */
-import { set } from '../../host/store/handles/index.js'
-import { identityOf, type Identity } from '../../signed/index.js'
+import { set } from '../../entries/kinds.js'
+import { identityOf, type Identity } from '../../entries/signed.js'
 import { Login } from '../shared/login.js'
 import { Refusal, statuses } from '../shared/refusal.js'
 import type { Account, Session } from './account.js'

@@ -4,7 +4,7 @@
 import type { GivenLimits } from '../../../index.js'
 import { call, check, checkOptions, text, whole, type Rules } from '../../base/option-rules.js'
 import { warn } from '../../base/warn.js'
-import type { FollowWarning, Identity } from '../../signed/index.js'
+import type { FollowWarning, Identity } from '../../entries/signed.js'
 import { Refusal } from '../shared/refusal.js'
 import { openAccount } from './account.js'
 import { browser } from './browser.js'

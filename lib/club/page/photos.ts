@@ -1,7 +1,7 @@
 /**
  * Attaches, shows and deletes photos in the page.
  */
-import { isIdentity } from '../../signed/index.js'
+import { isIdentity } from '../../entries/signed.js'
 import { hashOf, hexOf, isPhoto, type Photo } from '../shared/photo-rows.js'
 import { Refusal } from '../shared/refusal.js'
 import type { Account, Session } from './account.js'

@@ -1,7 +1,7 @@
 /**
  * Sums up the node, the login and the photos of a club in one code, which an app puts into words.
  */
-import type { NodeStatus } from '../../node/browser/index.js'
+import type { NodeStatus } from '../../entries/browser.js'
 import { statuses, type Refusal } from '../shared/refusal.js'
 
 /** What to tell the user. docs/reference/club.md has the meaning of each code. */

@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { GossipError } from '../../base/errors.js'
-import type { SsbKeys } from '../../signed/index.js'
+import type { SsbKeys } from '../../entries/signed.js'
 
 /** The value in each file `NAME.json`. By `running`, the operator's commands find the pub. */
 type Values = { keys: SsbKeys; invitation: string; running: { url: string; origin: string; net: string } }

@@ -7,7 +7,7 @@
 import type { IncomingMessage } from 'node:http'
 import type { Stranger } from '../../../index.js'
 import { warn } from '../../base/warn.js'
-import { identityOf, type Identity } from '../../signed/index.js'
+import { identityOf, type Identity } from '../../entries/signed.js'
 import { Refusal } from '../shared/refusal.js'
 import { addressOf, type PublicRoutes } from './http.js'
 import type { Members } from './members.js'

@@ -6,7 +6,7 @@ import { createServer, type IncomingMessage, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { OwnBytes } from '../../base/base64.js'
 import { warn } from '../../base/warn.js'
-import type { Identity } from '../../signed/index.js'
+import type { Identity } from '../../entries/signed.js'
 import { isCode, Refusal } from '../shared/refusal.js'
 
 /** Routes for everybody, by method and path. Each returns a `Response` or a value for JSON, or throws a `Refusal`. */

@@ -6,7 +6,7 @@
  */
 import { createHmac, randomBytes } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
-import { isIdentity, verifyBytes, type Identity } from '../../signed/index.js'
+import { isIdentity, verifyBytes, type Identity } from '../../entries/signed.js'
 import { loginText } from '../shared/login.js'
 import { Refusal, statuses } from '../shared/refusal.js'
 import { readJson, type MemberRoutes, type PublicRoutes } from './http.js'

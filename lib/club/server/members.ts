@@ -12,7 +12,7 @@
  */
 import { createHmac, randomUUID } from 'node:crypto'
 import type { Store } from '../../../index.js'
-import { signBytes, verifyBytes, type FollowGraph, type Identity, type SsbKeys } from '../../signed/index.js'
+import { signBytes, verifyBytes, type FollowGraph, type Identity, type SsbKeys } from '../../entries/signed.js'
 import { Refusal, statuses } from '../shared/refusal.js'
 import { areSame } from './secrets.js'
 

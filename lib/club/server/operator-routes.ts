@@ -1,7 +1,7 @@
 /**
  * Serves the commands of operator.ts, which logs in with the pub's own keys.
  */
-import { isIdentity, type Identity } from '../../signed/index.js'
+import { isIdentity, type Identity } from '../../entries/signed.js'
 import type { PhotoRows } from '../shared/photo-rows.js'
 import { Refusal } from '../shared/refusal.js'
 import { readJson, type MemberRoutes } from './http.js'

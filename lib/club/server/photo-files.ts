@@ -6,7 +6,7 @@ import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from
 import { open, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { OwnBytes } from '../../base/base64.js'
-import { identityOf, type Identity } from '../../signed/index.js'
+import { identityOf, type Identity } from '../../entries/signed.js'
 import { isPhotoId } from '../shared/photo-rows.js'
 
 export class PhotoFiles {

@@ -8,7 +8,7 @@
  */
 import type { IncomingMessage } from 'node:http'
 import type { OwnBytes } from '../../base/base64.js'
-import { isIdentity, type Identity } from '../../signed/index.js'
+import { isIdentity, type Identity } from '../../entries/signed.js'
 import { hashOf, isPhotoId, photoBytesMax, type PhotoRows } from '../shared/photo-rows.js'
 import { Refusal, statuses } from '../shared/refusal.js'
 import { readBody, type MemberRoutes } from './http.js'

@@ -5,7 +5,7 @@
  * that passes on another pub's challenge gets a signature that only the site itself accepts.
  */
 import { misuse } from '../../base/errors.js'
-import { signBytes, type Keys, type SignBytesOptions } from '../../signed/index.js'
+import { signBytes, type Keys, type SignBytesOptions } from '../../entries/signed.js'
 import { isCode, Refusal, statuses } from './refusal.js'
 
 /** The options of `Login`. */

@@ -9,9 +9,9 @@
  */
 import type { OwnBytes } from '../../base/base64.js'
 import { isObject } from '../../base/json.js'
-import { register } from '../../host/store/handles/index.js'
-import type { BasicStore } from '../../node/browser/index.js'
-import type { Identity, Signed } from '../../signed/index.js'
+import { register } from '../../entries/kinds.js'
+import type { BasicStore } from '../../entries/browser.js'
+import type { Identity, Signed } from '../../entries/signed.js'
 
 /** What a post holds for each of its photos. `hash` is the SHA-256 of its `size` bytes. */
 export type Photo = { id: string; hash: string; size: number; width?: number; height?: number }

@@ -1,6 +1,6 @@
 /**
  * Public API of `pull-gossip/groups` in pages and workers. Bundlers choose it by the export condition
- * `browser`. It has the types of Node's entry (`../index.ts`).
+ * `browser`. It has the types of Node's entry (`lib/entries/groups.ts`).
  */
 import { check } from '../../base/option-rules.js'
 import { ignore } from '../../base/pull.js'

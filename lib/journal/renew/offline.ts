@@ -5,7 +5,10 @@ import type { GivenLimits } from '../../base/limits.js'
 import { realTime, type Time } from '../../base/time.js'
 import { createCore } from '../../host/core/create.js'
 import type { CoreOptions } from '../../host/core/options.js'
-import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../host/store/handles/index.js'
+import { budget } from '../../host/store/handles/budget.js'
+import { distinct } from '../../host/store/handles/distinct.js'
+import { expiringCounter, expiringRegister } from '../../host/store/handles/expiring.js'
+import { slidingWindow } from '../../host/store/handles/window.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 
 const kinds = [budget, distinct, expiringCounter, expiringRegister, slidingWindow]

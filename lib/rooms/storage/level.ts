@@ -6,7 +6,7 @@
  */
 import { GossipError } from '../../base/errors.js'
 import { warn } from '../../base/warn.js'
-import { openLevel, type LevelOptions } from '../../journal/level/index.js'
+import { openLevel, type LevelOptions } from '../../journal/level/open.js'
 import { compactLevel, type LevelDatabase, type LevelEncodings, type LevelOperation } from '../../journal/level/level-journal.js'
 import type { RoomJournals } from './journals.js'
 

@@ -6,7 +6,8 @@
  */
 import { bigint } from '../../protocol/kinds/bigint.js'
 import type { Json } from '../../base/json.js'
-import { budget, distinct } from '../../host/store/handles/index.js'
+import { budget } from '../../host/store/handles/budget.js'
+import { distinct } from '../../host/store/handles/distinct.js'
 import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'

@@ -6,7 +6,7 @@
 import { Waiters } from '../../../lib/base/wait.js'
 import { isGossipError } from '../../../lib/base/errors.js'
 import { isWhole } from '../../../lib/base/limits.js'
-import { budget, type Budget } from '../../../lib/host/store/handles/index.js'
+import { budget, type Budget } from '../../../lib/entries/kinds.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { realTime } from '../../../lib/base/time.js'
 import { fields, Refusal, unlessAborted, writing, wrongField, type Answer, type Request } from '../answer.js'

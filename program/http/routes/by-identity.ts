@@ -3,7 +3,7 @@
  */
 import type { Store } from '../../../lib/host/store/store.js'
 import { bigint } from '../../../lib/protocol/kinds/bigint.js'
-import type { Signed } from '../../../lib/signed/index.js'
+import type { Signed } from '../../../lib/entries/signed.js'
 import { Refusal, type Request, type Route } from '../answer.js'
 import { Query } from '../query.js'
 import type { Watch } from '../state/host-state.js'

@@ -3,7 +3,7 @@
  */
 import type { Json } from '../../../lib/base/json.js'
 import { isWhole } from '../../../lib/base/limits.js'
-import { expiringCounter, expiringRegister } from '../../../lib/host/store/handles/index.js'
+import { expiringCounter, expiringRegister } from '../../../lib/entries/kinds.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { fields, Refusal, writing, wrongField, type Answer, type Request, type Route } from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'

@@ -6,7 +6,7 @@
  */
 import { byText } from '../../../lib/base/query.js'
 import { identityIn, type Identity } from '../../../lib/protocol/signed/identity.js'
-import type { ShareUse } from '../../../lib/signed/index.js'
+import type { ShareUse } from '../../../lib/entries/signed.js'
 import { rowsMax } from '../../common/limits.js'
 import type { Pub } from '../../host/pub.js'
 import { checkReading, type Route } from '../answer.js'

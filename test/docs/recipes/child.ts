@@ -3,8 +3,8 @@
  */
 import { appendFileSync, readFileSync } from 'node:fs'
 import { journalIn } from '../../../lib/journal/open.js'
-import { createNode } from '../../../lib/node/index.js'
-import { budget, slidingWindow } from '../../../lib/host/store/handles/index.js'
+import { createNode } from '../../../lib/entries/node.js'
+import { budget, slidingWindow } from '../../../lib/entries/kinds.js'
 import { addUp, admit, assign, charge, openDay, report, topUp, work } from './recipes.js'
 
 const [recipe = '', folder = '', told = '', at = '0', uri = '', host = 'worker'] = process.argv.slice(2)

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { groupsMax, type Contents } from '../../../lib/groups/catalog.js'
-import { createSecret } from '../../../lib/private/index.js'
+import { createSecret } from '../../../lib/entries/private.js'
 import { byHand, forge } from '../world/by-hand.js'
 import { slowStories, type Story } from '../world/world.js'
 

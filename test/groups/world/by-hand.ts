@@ -3,8 +3,8 @@
  */
 import { PubRequests } from '../../../lib/admission/requests.js'
 import { ignore } from '../../../lib/base/pull.js'
-import { createSecret, openGroup } from '../../../lib/private/index.js'
-import { createRooms } from '../../../lib/rooms/index.js'
+import { createSecret, openGroup } from '../../../lib/entries/private.js'
+import { createRooms } from '../../../lib/entries/rooms.js'
 import { Storage } from './storage.js'
 import type { World } from './world.js'
 

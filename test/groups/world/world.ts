@@ -1,10 +1,10 @@
 /**
  * Plays a real pub and the real groups of simulated browser profiles, in virtual time.
  */
-import { replicate } from '../../../lib/adapters/stream/index.js'
-import { createPub, type CreatePubOptions, type Pub } from '../../../lib/admission/index.js'
+import { replicate } from '../../../lib/entries/stream.js'
+import { createPub, type CreatePubOptions, type Pub } from '../../../lib/entries/pub.js'
 import { ignore } from '../../../lib/base/pull.js'
-import type { GroupsOptions } from '../../../lib/groups/index.js'
+import type { GroupsOptions } from '../../../lib/entries/groups.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { VirtualClock } from '../../../lib/sim/clock.js'
 import { admissionsInMemory } from '../../admission/memory.js'

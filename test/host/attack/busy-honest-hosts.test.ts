@@ -5,7 +5,7 @@
  * attackers have their defaults.
  */
 import test from 'tape'
-import { Network, pairsOf } from '../../../lib/sim/index.js'
+import { Network, pairsOf } from '../../../lib/entries/sim.js'
 import { sessions } from '../../../lib/sim/checks/all.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import type { HostOptions } from '../../../lib/sim/host.js'

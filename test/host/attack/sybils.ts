@@ -11,8 +11,8 @@
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { entriesIn } from '../../../lib/sim/checks/bounds.js'
 import { sessions as fairSessions } from '../../../lib/sim/checks/all.js'
-import { Network, pairsOf } from '../../../lib/sim/index.js'
-import type { SimHost } from '../../../lib/sim/index.js'
+import { Network, pairsOf } from '../../../lib/entries/sim.js'
+import type { SimHost } from '../../../lib/entries/sim.js'
 import type { Source, SourceCallback } from '../../../lib/base/pull.js'
 import type { Changes, Frame, Message } from '../../../lib/protocol/wire/message.js'
 

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createBus, createFlood, createGossip, createStore, link, type Store } from '../../../index.js'
-import { createBus as createNodeBus, createNode } from '../../../lib/node/index.js'
+import { createBus as createNodeBus, createNode } from '../../../lib/entries/node.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Clock, doneIn } from '../../support/clock.js'

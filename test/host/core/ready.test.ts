@@ -4,7 +4,7 @@
  */
 import test, { type Test } from 'tape'
 import { createFlood, createGossip, createStore, link, type Store, type StreamOptions } from '../../../index.js'
-import { createKeys, followGraph, signed } from '../../../lib/signed/index.js'
+import { createKeys, followGraph, signed } from '../../../lib/entries/signed.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { Process } from '../../rooms/world/process.js'

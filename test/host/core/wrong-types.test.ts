@@ -4,8 +4,8 @@
 import test from 'tape'
 import { createStore } from '../../../index.js'
 import { withLimits } from '../../../lib/base/limits.js'
-import { budget, expiringCounter, slidingWindow } from '../../../lib/host/store/handles/index.js'
-import { tcp, ws } from '../../../lib/node/index.js'
+import { budget, expiringCounter, slidingWindow } from '../../../lib/entries/kinds.js'
+import { tcp, ws } from '../../../lib/entries/node.js'
 
 test('says that a number is a string when it comes in quotes', (t) => {
   const store = createStore({ host: 'a', kinds: [budget, expiringCounter, slidingWindow] })

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createGossip, createStore, limits, type Store } from '../../../index.js'
-import { slidingWindow } from '../../../lib/host/store/handles/index.js'
+import { slidingWindow } from '../../../lib/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 
 /** Returns a function that opens another store on the same core. */

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { bigint } from '../../../index.js'
-import { budget, distinct, slidingWindow } from '../../../lib/host/store/handles/index.js'
+import { budget, distinct, slidingWindow } from '../../../lib/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'

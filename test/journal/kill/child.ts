@@ -11,7 +11,7 @@
  *     end A       all values and cells, after all hosts are in sync
  */
 import { journalIn } from '../../../lib/journal/open.js'
-import { createNode } from '../../../lib/node/index.js'
+import { createNode } from '../../../lib/entries/node.js'
 import { eventually } from '../../support/deadline.js'
 
 const [host = '', port = '', folder = '', durable = 'batch', run = '', ...others] = process.argv.slice(2)

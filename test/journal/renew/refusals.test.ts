@@ -5,8 +5,8 @@ import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symli
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { createStore, type StoreOptions } from '../../../index.js'
-import { check, openJournal, renew, type RenewOptions } from '../../../lib/journal/index.js'
-import { createKeys, signed } from '../../../lib/signed/index.js'
+import { check, openJournal, renew, type RenewOptions } from '../../../lib/entries/journal.js'
+import { createKeys, signed } from '../../../lib/entries/signed.js'
 import { smallDisk } from '../../support/small-disk.js'
 import { close, filesOf, placeOf, withHost } from './folders.js'
 

@@ -4,7 +4,7 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import { encoder } from '../../../lib/base/json.js'
-import { createNode, type Connection, type GossipNode, type NodeOptions, type Transport } from '../../../lib/node/index.js'
+import { createNode, type Connection, type GossipNode, type NodeOptions, type Transport } from '../../../lib/entries/node.js'
 import type { Source } from '../../../lib/base/pull.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { VirtualClock } from '../../../lib/sim/clock.js'

@@ -2,8 +2,8 @@
  * Tests the calls, options and events of a node in a mesh, in virtual time.
  */
 import test from 'tape'
-import { createNode as createPageNode } from '../../../lib/node/browser/index.js'
-import { createNode, type NodeOptions } from '../../../lib/node/index.js'
+import { createNode as createPageNode } from '../../../lib/entries/browser.js'
+import { createNode, type NodeOptions } from '../../../lib/entries/node.js'
 import { slow } from '../../support/slow.js'
 import { thrown } from '../../support/thrown.js'
 import { Fleet, uriOf, type HostOptions } from './fleet.js'

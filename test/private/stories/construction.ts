@@ -4,7 +4,7 @@
 import { limits } from '../../../lib/base/limits.js'
 import { Boxes, type Content, type ClearFields } from '../../../lib/private/boxes.js'
 import { nonceBytes, type Cipher } from '../../../lib/private/cipher.js'
-import { openGroup } from '../../../lib/private/index.js'
+import { openGroup } from '../../../lib/entries/private.js'
 import { nodeCipher } from '../../../lib/private/node-cipher.js'
 import { Sealer } from '../../../lib/private/sealer.js'
 import { Secret } from '../../../lib/private/secret.js'

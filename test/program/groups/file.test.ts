@@ -4,7 +4,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { createSecret } from '../../../lib/private/index.js'
+import { createSecret } from '../../../lib/entries/private.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { ticketsMax } from '../../../program/common/limits.js'
 import { readTickets, type TicketFile } from '../../../program/groups/ticket-file.js'

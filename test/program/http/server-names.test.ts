@@ -8,7 +8,7 @@ import { routesOf } from '../../../program/http/routes/all.js'
 import { HttpServer } from '../../../program/http/server.js'
 import { Watch } from '../../../program/http/state/host-state.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import { expiringCounter } from '../../../lib/host/store/handles/index.js'
+import { expiringCounter } from '../../../lib/entries/kinds.js'
 import { nodeOf } from '../../support/nodes.js'
 import { ask, events, post, read, until } from '../../support/requests.js'
 

@@ -6,7 +6,7 @@ import { routesOf } from '../../../program/http/routes/all.js'
 import { HttpServer } from '../../../program/http/server.js'
 import { Watch } from '../../../program/http/state/host-state.js'
 import { Clock, doneIn } from '../../support/clock.js'
-import { createNode } from '../../../lib/node/index.js'
+import { createNode } from '../../../lib/entries/node.js'
 import { events, until } from '../../support/requests.js'
 
 test('sends a name again when a corrected clock undoes its expiry, and then its true expiry', async (t) => {

@@ -3,7 +3,7 @@
  */
 import { createStore, type Duplex, type Store } from '../../../index.js'
 import { Groups } from '../../../lib/groups/groups.js'
-import { createRooms, type RoomOptions, type Rooms } from '../../../lib/rooms/index.js'
+import { createRooms, type RoomOptions, type Rooms } from '../../../lib/entries/rooms.js'
 import { deviceWith } from './device.js'
 import { startFromImage } from './imaged-journal.js'
 import { journalsInMemory } from './journals.js'

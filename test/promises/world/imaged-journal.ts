@@ -2,7 +2,7 @@
  * Prepares a file journal from which a store starts by its image.
  */
 import { createStore, type StoreOptions } from '../../../index.js'
-import type { Journal } from '../../../lib/journal/index.js'
+import type { Journal } from '../../../lib/entries/journal.js'
 import { ImageKeeper } from '../../../lib/journal/image/keeper.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { FaultyDisk } from '../../../lib/sim/disk.js'

@@ -2,7 +2,7 @@
  * Keeps the journals of rooms in memory. Their writes take virtual time.
  */
 import type { Time } from '../../../lib/base/time.js'
-import type { RoomJournals } from '../../../lib/rooms/index.js'
+import type { RoomJournals } from '../../../lib/entries/rooms.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 

@@ -2,9 +2,9 @@
  * Gives the names and options by which plain stores, signed stores and groups differ.
  */
 import type { Invitation } from '../../../lib/groups/invitation.js'
-import { createSecret, openGroup, pubOptions, type Group } from '../../../lib/private/index.js'
-import type { RoomOptions } from '../../../lib/rooms/index.js'
-import { signed } from '../../../lib/signed/index.js'
+import { createSecret, openGroup, pubOptions, type Group } from '../../../lib/entries/private.js'
+import type { RoomOptions } from '../../../lib/entries/rooms.js'
+import { signed } from '../../../lib/entries/signed.js'
 import { person } from '../../signed/hosts.js'
 import type { Mode } from './sort.js'
 

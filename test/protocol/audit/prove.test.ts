@@ -2,7 +2,7 @@
  * Tests `prove` and `read({ peers })`, which ask whether peers hold the same content of a name.
  */
 import test from 'tape'
-import { Network, type SimHost } from '../../../lib/sim/index.js'
+import { Network, type SimHost } from '../../../lib/entries/sim.js'
 import { slow } from '../../support/slow.js'
 import { codeOf } from '../../support/stores.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'

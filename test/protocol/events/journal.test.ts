@@ -18,8 +18,8 @@ import {
   type Gap,
   type Json
 } from '../../../index.js'
-import { openJournal } from '../../../lib/journal/index.js'
-import { createBus as createNodeBus } from '../../../lib/node/index.js'
+import { openJournal } from '../../../lib/entries/journal.js'
+import { createBus as createNodeBus } from '../../../lib/entries/node.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { Clock } from '../../support/clock.js'

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Json } from '../../../index.js'
-import { expiringRegister } from '../../../lib/host/store/handles/index.js'
+import { expiringRegister } from '../../../lib/entries/kinds.js'
 import { Pair } from '../lives/pair.js'
 
 const values: Json[] = [null, 0, -1.5e-7, '', ']', '"],[', '\\', '\\"]', 'é😀\n', [], [[1], [2, [3]]], { ']': { '{': ['}'] } }]

@@ -5,7 +5,7 @@
 import test from 'tape'
 import type { Store } from '../../../index.js'
 import { Chance } from '../../../lib/sim/chance.js'
-import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/host/store/handles/index.js'
+import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { seedsOf, toldOf } from '../../sim/seeds.js'
 import { storeAt } from '../../support/stores.js'

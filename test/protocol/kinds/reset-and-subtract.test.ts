@@ -3,8 +3,8 @@
  * In the end, every host must show the sum of what each call changed at its own host.
  */
 import test from 'tape'
-import { Chance, Network } from '../../../lib/sim/index.js'
-import { slidingWindow } from '../../../lib/host/store/handles/index.js'
+import { Chance, Network } from '../../../lib/entries/sim.js'
+import { slidingWindow } from '../../../lib/entries/kinds.js'
 import { seedsOf, toldOf } from '../../sim/seeds.js'
 
 const hosts = ['a', 'b', 'c']

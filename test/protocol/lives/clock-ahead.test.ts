@@ -5,7 +5,7 @@
  */
 import test from 'tape'
 import { createStore, link, type Store, type StoreOptions } from '../../../index.js'
-import { budget } from '../../../lib/host/store/handles/index.js'
+import { budget } from '../../../lib/entries/kinds.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { Clock } from '../../support/clock.js'

@@ -2,7 +2,7 @@
  * Tests that a running author takes no change as its own that it did not write.
  */
 import test from 'tape'
-import { Network } from '../../../lib/sim/index.js'
+import { Network } from '../../../lib/entries/sim.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
 import { plant, replace, type Patch } from '../../sim/plant.js'
 

@@ -7,8 +7,8 @@
  */
 import test from 'tape'
 import * as index from '../../../index.js'
-import { createNode, memory } from '../../../lib/node/index.js'
-import * as sim from '../../../lib/sim/index.js'
+import { createNode, memory } from '../../../lib/entries/node.js'
+import * as sim from '../../../lib/entries/sim.js'
 import { lack } from '../../support/lack.js'
 import { released } from '../../support/released.js'
 import { seedsOf, testOnce, toldOf } from '../../sim/seeds.js'

@@ -7,7 +7,7 @@
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import test, { type Test } from 'tape'
-import { createNode, type GossipNode } from '../../../lib/node/index.js'
+import { createNode, type GossipNode } from '../../../lib/entries/node.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, host, inPage, pageOf } from '../../support/chromium.js'
 import { eventually } from '../../support/deadline.js'

@@ -7,6 +7,7 @@ import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { checkPackage, Package } from '@arethetypeswrong/core'
+import { entriesIn } from '../../../scripts/entries.mjs'
 
 const folder = join(process.argv[2], 'node_modules/pull-gossip')
 const files = Object.fromEntries(
@@ -21,7 +22,9 @@ const installed = new Package(files, name, version)
 const [search, answers] = [installed.directoryExists.bind(installed), {}]
 installed.directoryExists = (path) => answers[path] ??= search(path)
 
-const { types, problems } = await checkPackage(installed)
+// attw would skip the entries of a pattern.
+const entrypoints = [...Object.keys(entriesIn(folder)), './package.json']
+const { types, problems } = await checkPackage(installed, { entrypoints })
 assert.ok(types, 'attw finds no types')
 // Old tools know no exports map, and get the main entry alone at run time.
 assert.deepEqual(problems.filter(({ resolutionKind }) => resolutionKind !== 'node10'), [])

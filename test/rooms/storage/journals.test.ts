@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync, statSync, utimesSync, writeFileSync } from 'nod
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { MemoryLevel } from 'memory-level'
-import { journalFaults } from '../../../lib/journal/index.js'
+import { journalFaults } from '../../../lib/entries/journal.js'
 import { journalsInFolder } from '../../../lib/rooms/storage/folder.js'
 import type { RoomJournals } from '../../../lib/rooms/storage/journals.js'
 import { journalsInLevel } from '../../../lib/rooms/storage/level.js'

@@ -3,7 +3,7 @@
  */
 import type { Store } from '../../../index.js'
 import type { PendingRoom } from '../../../lib/rooms/events.js'
-import { createRooms } from '../../../lib/rooms/index.js'
+import { createRooms } from '../../../lib/entries/rooms.js'
 import type { World } from '../world.js'
 import { RoomDisk } from './disk.js'
 import { Process } from './process.js'

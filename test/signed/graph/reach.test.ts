@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { GraphSigning } from '../../../lib/signed/graph-signing.js'
-import type { FollowGraphOptions } from '../../../lib/signed/index.js'
+import type { FollowGraphOptions } from '../../../lib/entries/signed.js'
 import { replacerOf } from '../../sim/plant.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { method } from '../../sim/spot.js'

@@ -2,8 +2,8 @@
  * Tests the adapter with other versions of Socket.IO, and beside the adapter of 0.3.0.
  */
 import test from 'tape'
-import type * as Entry from '../../../lib/adapters/socket-io.js'
-import type * as Nodes from '../../../lib/node/index.js'
+import type * as Entry from '../../../lib/entries/socket.io.js'
+import type * as Nodes from '../../../lib/entries/node.js'
 import { setTimeout as wait } from 'node:timers/promises'
 import { lack } from '../../support/lack.js'
 import { loopback, nodeOf, until } from '../../support/nodes.js'

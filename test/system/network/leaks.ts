@@ -7,7 +7,7 @@
 import { connect } from 'node:net'
 import { setTimeout as ms } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
-import { memory, createNode, type GossipNode } from '../../../lib/node/index.js'
+import { memory, createNode, type GossipNode } from '../../../lib/entries/node.js'
 import { heapAfterGc } from '../../support/gc.js'
 
 const [scheme = 'memory', times = '1000'] = process.argv.slice(2)

@@ -5,7 +5,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import test, { type Test } from 'tape'
 import type { Store } from '../../../index.js'
-import { createNode, type GossipNode } from '../../../lib/node/index.js'
+import { createNode, type GossipNode } from '../../../lib/entries/node.js'
 import {
   createKeys,
   followGraph,
@@ -14,7 +14,7 @@ import {
   signed,
   type SignBytesOptions,
   type SsbKeys
-} from '../../../lib/signed/index.js'
+} from '../../../lib/entries/signed.js'
 import { eventually } from '../../support/deadline.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { installed } from './example.js'

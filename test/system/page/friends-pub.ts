@@ -2,7 +2,7 @@
  * Loads the modules of example/friends/club into the test, from a copy that has the packed package.
  */
 import { pathToFileURL } from 'node:url'
-import type { SsbKeys } from '../../../lib/signed/index.js'
+import type { SsbKeys } from '../../../lib/entries/signed.js'
 import { installed } from './example.js'
 
 export type Login = {

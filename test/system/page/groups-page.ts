@@ -1,7 +1,7 @@
 /**
  * The page of groups-tabs.test.ts. Each item is a counter, so a doubled write shows.
  */
-import type { Groups } from '../../../lib/groups/index.js'
+import type { Groups } from '../../../lib/entries/groups.js'
 import { PageDevice } from '../../../lib/groups/page/device.js'
 import { createGroups } from '../../../lib/groups/page/index.js'
 import { takeRooms } from '../../../lib/rooms/page/take.js'

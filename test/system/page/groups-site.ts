@@ -6,8 +6,8 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Test } from 'tape'
 import { WebSocketServer } from 'ws'
-import { replicate } from '../../../lib/adapters/stream/index.js'
-import { createPub } from '../../../lib/admission/index.js'
+import { replicate } from '../../../lib/entries/stream.js'
+import { createPub } from '../../../lib/entries/pub.js'
 import { scratchFolder } from '../../support/scratch.js'
 
 export type Site = { url: string; isOnline: boolean }

@@ -4,8 +4,8 @@
  */
 import { createGroups } from '../../../lib/groups/page/index.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import { register } from '../../../lib/host/store/handles/index.js'
-import { keepNode } from '../../../lib/node/browser/index.js'
+import { register } from '../../../lib/entries/kinds.js'
+import { keepNode } from '../../../lib/entries/browser.js'
 import { createRooms, takeover } from '../../../lib/rooms/page/index.js'
 
 type Transaction = EventTarget & { mode: string; db: { name: string }; oncomplete(): void }

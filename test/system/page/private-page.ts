@@ -1,9 +1,9 @@
 /**
  * The page of private.test.ts: a member of a group, with WebCrypto.
  */
-import { replicate } from '../../../lib/adapters/stream/index.js'
-import { access, createStore, values } from '../../../lib/node/browser/index.js'
-import { createSecret, openGroup } from '../../../lib/private/index.js'
+import { replicate } from '../../../lib/entries/stream.js'
+import { access, createStore, values } from '../../../lib/entries/browser.js'
+import { createSecret, openGroup } from '../../../lib/entries/private.js'
 import { webCipher } from '../../../lib/private/web-cipher.js'
 import { recomputed } from '../../private/vectors.js'
 

@@ -3,8 +3,8 @@
  * another process.
  */
 import test from 'tape'
-import { createSecret, openGroup } from '../../../lib/private/index.js'
-import { createKeys } from '../../../lib/signed/index.js'
+import { createSecret, openGroup } from '../../../lib/entries/private.js'
+import { createKeys } from '../../../lib/entries/signed.js'
 import { holds, inPage, writesEnd } from '../../support/chromium.js'
 import { fetched, reload, shows, Site, skip } from './rooms-site.js'
 

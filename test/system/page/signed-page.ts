@@ -1,7 +1,7 @@
 /**
  * The page of signed.test.ts: gives the test the cryptography of `pull-gossip/signed`.
  */
-import { createKeys, identityOf, signed } from '../../../lib/signed/index.js'
+import { createKeys, identityOf, signed } from '../../../lib/entries/signed.js'
 import { readKeys } from '../../../lib/signed/keys.js'
 import { webCryptography } from '../../../lib/signed/web-crypto.js'
 

@@ -3,7 +3,7 @@
  * rooms. `SEED` chooses the steps, and the machine their timing. `ROUNDS` plays more histories.
  */
 import test, { type Test } from 'tape'
-import { createKeys } from '../../../lib/signed/index.js'
+import { createKeys } from '../../../lib/entries/signed.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { from } from '../../sim/seeds.js'
 import { until } from '../../support/deadline.js'

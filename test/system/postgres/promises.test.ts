@@ -3,7 +3,7 @@
  */
 import pg from 'pg'
 import { PostgresStorage } from '../../../lib/postgres/storage.js'
-import { createRooms } from '../../../lib/rooms/index.js'
+import { createRooms } from '../../../lib/entries/rooms.js'
 import { testPromises } from '../../promises/suite.js'
 import { sharedCluster, skip } from './cluster.js'
 

@@ -2,11 +2,11 @@
  * Runs one server of the crash histories. Its argument is the JSON of `ServerSettings`.
  */
 import { WebSocketServer } from 'ws'
-import { replicate } from '../../../../lib/adapters/stream/index.js'
+import { replicate } from '../../../../lib/entries/stream.js'
 import { PostgresStorage, type Settings } from '../../../../lib/postgres/storage.js'
-import { pubOptions } from '../../../../lib/private/index.js'
-import { createRooms, type RoomOptions } from '../../../../lib/rooms/index.js'
-import { signed } from '../../../../lib/signed/index.js'
+import { pubOptions } from '../../../../lib/entries/private.js'
+import { createRooms, type RoomOptions } from '../../../../lib/entries/rooms.js'
+import { signed } from '../../../../lib/entries/signed.js'
 
 export type ServerSettings = {
   url: string

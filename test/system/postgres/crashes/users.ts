@@ -2,10 +2,10 @@
  * Plays the users of a crash history over real WebSockets. Each dial reaches a random server.
  */
 import { WebSocket } from 'ws'
-import { createClient } from '../../../../lib/client/index.js'
-import { createSecret, openGroup } from '../../../../lib/private/index.js'
-import { createRooms, type RoomOptions, type Rooms, type RoomsConnection } from '../../../../lib/rooms/index.js'
-import { createKeys, signed } from '../../../../lib/signed/index.js'
+import { createClient } from '../../../../lib/entries/client.js'
+import { createSecret, openGroup } from '../../../../lib/entries/private.js'
+import { createRooms, type RoomOptions, type Rooms, type RoomsConnection } from '../../../../lib/entries/rooms.js'
+import { createKeys, signed } from '../../../../lib/entries/signed.js'
 import type { Chance } from '../../../../lib/sim/chance.js'
 import { deadlineMs, until } from '../../../support/deadline.js'
 import { inRoom } from '../fleet.js'

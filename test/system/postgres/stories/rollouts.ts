@@ -2,9 +2,9 @@
  * Stories of servers whose options differ.
  */
 import assert from 'node:assert/strict'
-import { distinct } from '../../../../lib/host/store/handles/index.js'
-import type { RoomOptions } from '../../../../lib/rooms/index.js'
-import { followGraph, signed } from '../../../../lib/signed/index.js'
+import { distinct } from '../../../../lib/entries/kinds.js'
+import type { RoomOptions } from '../../../../lib/entries/rooms.js'
+import { followGraph, signed } from '../../../../lib/entries/signed.js'
 import { hour } from '../../../promises/world/time.js'
 import { person } from '../../../signed/hosts.js'
 import { add, elements, inRoom, type Fleet, type Story } from '../fleet.js'

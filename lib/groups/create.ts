@@ -1,15 +1,10 @@
 /**
- * Public API of `pull-gossip/groups` in Node: a device's private groups, with their secrets, links and
- * moves. Pages get `page/index.ts`, with the types of this file.
+ * Opens a device's groups in Node. Pages get `page/index.ts`, with the types of this file.
  */
 import type { Schema } from '../base/schema.js'
 import { openFolder } from './folder.js'
 import { Groups } from './groups.js'
 import { checkGroupsOptions, type GroupsOptions } from './options.js'
-
-export type { Groups, GroupsEvents, GroupsStreamOptions } from './groups.js'
-export type { GroupsHandle, GroupState, ListedGroup } from './list.js'
-export type { GroupOptions, GroupsOptions, PubCallOptions, RemovalOptions } from './options.js'
 
 /**
  * Opens the private groups of this device. `S` tells the compiler the stores' names and values.

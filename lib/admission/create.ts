@@ -1,5 +1,5 @@
 /**
- * Public API of `pull-gossip/pub`: a server for private groups, which admits new ones within quotas.
+ * Creates a pub in Node, with the rooms that it serves.
  */
 import type { CoreOptions } from '../host/core/options.js'
 import type { RoomsOptions } from '../rooms/options.js'
@@ -8,11 +8,6 @@ import type { Rooms } from '../rooms/rooms.js'
 import { startRooms } from '../rooms/start.js'
 import { startPub, type CreatePubOptions, type Pub } from './pub.js'
 import { hostOfRoom } from './room-host.js'
-
-export type { Quota } from './ledger.js'
-export type { GivenQuota, Owner } from './operator.js'
-export type { CreatePubOptions, Pub, PubStreamOptions } from './pub.js'
-export type { AdmissionStorage } from './storage.js'
 
 /**
  * Opens a pub. Give each member's connection a stream of `pub.createStream`.

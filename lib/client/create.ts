@@ -1,20 +1,9 @@
 /**
- * Public API of pull-gossip/client.
+ * Creates a client that uses the real clock and the globals of its page or process.
  */
 import type { Schema } from '../base/schema.js'
 import { realTime } from '../base/time.js'
 import { Client, type ClientOptions } from './page/client.js'
-
-export type { Client, ClientEvents, ClientOptions, ListOptions, Status, WaitOptions } from './page/client.js'
-export type { Page, Query, QueryRow } from '../base/query.js'
-export type { Schema }
-export type { List, LiveQuery } from './page/lists.js'
-export type { Write } from './page/pending.js'
-export type { Counter, Elements, Reading, Register, Value, WriteOptions } from './page/values.js'
-export type { Connect } from './page/address.js'
-export type { Backoff } from './page/server-link.js'
-export type { ClientSocket, ClientSocketClass } from './page/scope.js'
-export type { Expiry } from '../protocol/wire/client-messages.js'
 
 /**
  * Creates a client, which has no store: its server reads and writes for it.

@@ -1,6 +1,5 @@
 /**
- * Public API of `pull-gossip/secret-stack`: a plugin that gives each peer a signed store, and
- * replicates it over the peer's connections.
+ * Creates the plugin for secret-stack, and attaches it to each peer.
  */
 import { misuse, wrongOption } from '../../base/errors.js'
 import { isObject } from '../../base/json.js'
@@ -12,10 +11,8 @@ import type { Rooms } from '../../rooms/rooms.js'
 import { CarriedRooms } from './carried-rooms.js'
 import { Instance } from './instance.js'
 import { silenceMsOf } from './open-store.js'
-import type { CarryOptions, PeerRoomRule, PluginOptions } from './options.js'
+import type { CarryOptions, PluginOptions } from './options.js'
 import type { Caller, Config, Frames, Peer } from './peer.js'
-
-export type { CarryOptions, PeerRoomRule, PluginOptions }
 
 /** What the plugin adds to a peer, as `peer.pullGossip`. */
 export type PluginApi = {

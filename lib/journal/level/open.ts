@@ -1,6 +1,5 @@
 /**
- * Public API of `pull-gossip/level`: journals in abstract-level databases, such as classic-level on
- * Node and browser-level in browsers.
+ * Checks the arguments of `openLevel`, and opens the journal in that database.
  */
 import { checkKeys } from '../../base/option-rules.js'
 import { GossipError, shown } from '../../base/errors.js'
@@ -9,11 +8,6 @@ import { withLimits } from '../../base/limits.js'
 import type { GivenLimits } from '../../base/limits.js'
 import { openLevelJournal, type LevelDatabase } from './level-journal.js'
 import { doubtAfter } from '../serial-queue.js'
-
-export { journalFaults } from '../conformance.js'
-export type { JournalSubject } from '../conformance.js'
-export type { LevelDatabase, LevelEncodings, LevelOperation } from './level-journal.js'
-export type { Done, Durable, Entry, Journal, Source } from '../../protocol/persistence/journal.js'
 
 export type LevelOptions = {
   /**

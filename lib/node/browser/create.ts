@@ -1,13 +1,11 @@
 /**
- * Public API of `pull-gossip/browser`: stores and nodes for browsers. A bundle contains only the
- * exports that it uses.
+ * Creates the stores and nodes of pages and workers.
  */
 import { checkOptions } from '../../base/option-rules.js'
 import { checkOwnGroup, refuseGroup } from '../../host/core/layer.js'
 import { misuse } from '../../base/errors.js'
 import type { Schema } from '../../base/schema.js'
 import type { AnyEvents } from '../../host/bus/bus.js'
-import type { Journal } from '../../protocol/persistence/journal.js'
 import type { BasicStore } from '../../host/store/basic-store.js'
 import { createSmallStore } from '../../host/store/create-small.js'
 import type { Connection } from '../../transport/connection.js'
@@ -20,30 +18,6 @@ import type { BrowserNodeOptions, BrowserStoreOptions, PageOptions } from './pag
 import { probe } from './probe.js'
 import { SmallNode } from './small-node.js'
 import { portConnection, type Port } from './tab.js'
-
-export { access, audits, bounds, journals, values } from '../../host/core/parts.js'
-export type { Parts } from '../../host/core/parts.js'
-export { query } from '../../host/store/query/live-query.js'
-export { deleteAll, type DeleteAllOptions } from '../../host/store/deletion.js'
-export { keepNode, type KeptNode } from './kept/keep-node.js'
-export type { KeptNodeOptions } from './kept/load.js'
-export type { NodeStatus } from './kept/status.js'
-export type { PublishedHandle } from '../../base/published.js'
-export { openJournal } from '../../journal/level/indexed-db.js'
-export type { PageJournal } from '../../journal/level/indexed-db.js'
-export type { Journal }
-export type { Connection }
-export type { Listener, OwnTransport, Refuse, Transport } from '../../transport/transport.js'
-export type { Channel, ChannelEvents, SendResult } from '../packets/channel.js'
-export type { NodeEvents } from '../events.js'
-export type { GossipNode } from '../node.js'
-export type { NodePeer } from '../links/peers.js'
-export type { SmallNode, SmallNodeEvents } from './small-node.js'
-export { joinTab } from './tab.js'
-export type { Carrier } from '../../transport/connection.js'
-export type { Mismatch, RefusalReason } from '../links/link-refusals.js'
-export type { InboundLimit } from '../../protocol/dial/inbound-limits.js'
-export type { BasicStore, BrowserNodeOptions, BrowserStoreOptions, PageOptions, Port }
 
 /** Options of `createFullNode`: as in Node, but without `listen`, and with an opened journal. */
 export type FullNodeOptions = Omit<NodeOptions, 'listen' | keyof PageOptions> & PageOptions

@@ -1,6 +1,5 @@
 /**
- * Public API of `pull-gossip/rooms` in Node: many named stores over one stream. Pages get
- * `page/index.ts`, with the types of this file.
+ * Opens a host's rooms in Node. Pages get `page/index.ts`, with the types of this file.
  */
 import type { Schema } from '../base/schema.js'
 import type { Store } from '../host/store/store.js'
@@ -8,29 +7,6 @@ import type { AnyRoomsOptions, Closable, Takeover } from './options.js'
 import { processPlatform } from './process-platform.js'
 import type { Rooms as AnyRooms } from './rooms.js'
 import { startRooms } from './start.js'
-
-export type { AcceptedSocket, AcceptOptions } from './clients/options.js'
-export type { ConnectionStatus, ConnectOptions, RoomsAddress, RoomsConnection, StatusHandle } from './connect.js'
-export type { PendingReason, PendingRoom, RoomsEvents } from './events.js'
-export { roomLimits, type GivenRoomLimits, type OwnRoomLimits, type RoomLimits } from './limits.js'
-export type {
-  AnyRoomsOptions,
-  Closable,
-  ListOptions,
-  RoomOptions,
-  RoomRule,
-  RoomsOptions,
-  RoomsStreamOptions,
-  Takeover
-} from './options.js'
-export { allParts, type RoomParts } from './parts.js'
-export type { OpenRoom, Rooms as AnyRooms, RoomsStatistics } from './rooms.js'
-export { journalsInFolder } from './storage/folder.js'
-export type { RoomJournals } from './storage/journals.js'
-export { journalsInLevel } from './storage/level.js'
-export type { SharedStorage } from './storage/shared.js'
-export type { RoomsFrame } from './wire/messages.js'
-export type { RoomsStream } from './wire/rooms-stream.js'
 
 /** The rooms of a host, as `createRooms` returns them. `Opened` is the type of a room's store. */
 export type Rooms<Opened extends Closable = Store> = AnyRooms<Opened>

@@ -1,0 +1,17 @@
+/**
+ * Public API of `pull-gossip/signed`: stores whose changes are signed, for Node and browsers.
+ */
+export { createKeys, identityOf } from '../signed/keys.js'
+export type { Keys, SsbKeys, WebKey } from '../signed/keys.js'
+export { signed } from '../signed/signed.js'
+export type { Signed, SignedOptions } from '../signed/signed.js'
+export { signBytes, verifyBytes } from '../signed/app-bytes.js'
+export type { SignBytesOptions, VerifyBytesOptions } from '../signed/app-bytes.js'
+export { followGraph } from '../signed/follow-graph.js'
+export type { FollowGraph, FollowGraphOptions } from '../signed/follow-graph.js'
+export type { FollowWarning } from '../signed/steering.js'
+export type { AnyHandle, ByIdentity, OwnValue } from '../signed/by.js'
+export { isIdentity } from '../protocol/signed/identity.js'
+export type { Identity } from '../protocol/signed/identity.js'
+export type { ShareUse } from '../protocol/signed/shares.js'
+export type { Listenable } from '../host/store/handles/listenable.js'
