@@ -254,7 +254,10 @@ export class Register<T = Json> extends Value<T | undefined> {
     return this.put(copyOf(value), options)
   }
 
-  /** Removes the value, and so the entry in lists. Throws like `write`. */
+  /**
+   * Makes the value `undefined`, so that lists no longer have this entry. Throws like `write`. A
+   * value that another host wrote stays stored until a host deletes the register.
+   */
   clear(): Reading<T | undefined> {
     return this.put(undefined)
   }
