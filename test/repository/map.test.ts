@@ -17,7 +17,7 @@ function foldersIn(folder: string): string[] {
 test('names only files that exist, by their full path', (t) => {
   const spans = [...map.replace(/^```.*?^```$/gms, '').matchAll(/`([^`]+)`/g)].map(([, span = '']) => span)
   const paths = spans.filter((span) => /^(lib|program|test)\/|\.tsx?$/.test(span))
-  t.ok(paths.includes('lib/journal/file/lock.ts'), `${paths.length} paths were found`)
+  t.ok(paths.includes('lib/protocol/sync/session.ts'), `${paths.length} paths were found`)
   t.deepEqual(paths.filter((path) => !existsSync(root + path)), [])
   t.end()
 })
