@@ -137,7 +137,10 @@ export const components: Record<Parameters<typeof ref>[0], Schema> = {
   Explanation: objectOf({
     kind: text(),
     name: text(),
-    phase: oneOf(['live', 'absent', 'dying', 'resting', 'new'], 'See docs/operations/troubleshooting.md.'),
+    phase: oneOf(
+      ['live', 'absent', 'dying', 'resting', 'new'],
+      'Where the name stands with its expiry. Writes fail while it is dying or resting.'
+    ),
     expire: until,
     cells: arrayOf(objectOf({
       ...change,
