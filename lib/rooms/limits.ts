@@ -22,50 +22,72 @@ export const streamLimits = [
 
 /** The limits that only rooms have. */
 export type OwnRoomLimits = {
-  /** Rooms in memory. `open` may exceed it; rooms that are not open can then still use 1/32 of this number. */
+  /**
+   * Rooms in memory. Calls of `rooms.open` may exceed it. A further 1/32 of this number is then
+   * still available for rooms that your code has not opened.
+   */
   openMax: number
-  /** Bytes of all rooms in memory, counted like `bytesMax`. `open` may exceed it. */
+  /** Bytes of all rooms in memory, counted like `bytesMax`. Calls of `rooms.open` may exceed it. */
   loadedBytesMax: number
   /**
-   * A room that is not open leaves memory after this time without a change. With signed rooms, keep
-   * it at six times their `pingMs` or more: finding what a relay hides takes that long.
+   * A room that your code does not have open leaves memory after this time without a change. With
+   * signed rooms, keep it at six times their `pingMs` or more, because it takes that long to detect
+   * changes that a relaying host withholds.
    */
   idleMs: number
   /**
-   * How long a room in regular use stays in memory after a change, while memory is free. Off if you
-   * set only `idleMs`.
+   * How long a room in regular use stays in memory after a change, while memory is free. It is 0 if
+   * you set `idleMs` but not `warmMs`.
    */
   warmMs: number
-  /** A room with a peer's session stays in memory at least this long. */
+  /** A room that is syncing with a peer stays in memory at least this long. */
   turnMs: number
-  /** The time that `options` may take for a room. */
+  /** The time that your function `options` may take to return a room's options. */
   optionsMs: number
   /** Streams that are open at once. */
   streamsMax: number
-  /** Sessions that one end of a stream has opened. Further rooms take turns. */
+  /** Rooms that one end of a stream may ask to sync at the same time. Further rooms take turns. */
   sessionsMax: number
   /**
-   * Once an open room has caught up, its session counts toward this limit instead of `sessionsMax`.
-   * The limit is for all peers together. It is 0 if you set only `sessionsMax`.
+   * Open rooms that have caught up and keep syncing, for all peers together. They do not count
+   * toward `sessionsMax`. It is 0 if you set `sessionsMax` but not `keptMax`.
    */
   keptMax: number
   /** Rooms that the peer of one stream may create. A higher `wantsMax` raises the default. */
   createdMax: number
   /** Rooms at this host, beyond which no peer may create one. */
   roomsMax: number
-  /** Rooms that the peer of one stream may want. Further ones are refused. */
+  /**
+   * Rooms that the peer of one stream may ask to keep in sync (its option `want`). Further ones are
+   * refused.
+   */
   wantsMax: number
-  /** Like `wantsMax`, for all streams together. Beyond it, each stream may still want `allWantsMax / streamsMax` rooms. */
+  /**
+   * Rooms that the peers of all streams together may ask to keep in sync. Beyond it, each stream
+   * may still ask for `allWantsMax / streamsMax` rooms.
+   */
   allWantsMax: number
-  /** Loads that one stream causes in a second. A burst may have five times as many. */
+  /**
+   * Rooms that are loaded into memory for one stream in a second. A burst may have five times as
+   * many.
+   */
   loadsPerSecondMax: number
-  /** Like `loadsPerSecondMax`, for all streams together. All clients together have the same limit. */
+  /**
+   * Rooms that are loaded into memory for all streams together in a second. All
+   * [clients](client.md) together have the same limit.
+   */
   allLoadsPerSecondMax: number
-  /** Bytes of a stream's frames that wait for their rooms. The stream then stops reading. */
+  /**
+   * Bytes that a stream has received, and that wait for their rooms. At this limit, the stream
+   * stops reading.
+   */
   queuedMax: number
-  /** Clients of all rooms together, also those that wait for a load. */
+  /** [Clients](client.md) of all rooms together, including those whose room is still loading. */
   allClientsMax: number
-  /** Rooms that have clients. Keep it below `openMax`, so that space remains for streams. */
+  /**
+   * Rooms that have [clients](client.md). Keep it below `openMax`, so that space remains for the
+   * rooms that peers sync.
+   */
   clientRoomsMax: number
 }
 
