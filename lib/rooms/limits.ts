@@ -85,8 +85,8 @@ export type OwnRoomLimits = {
   /** [Clients](client.md) of all rooms together, including those whose room is still loading. */
   allClientsMax: number
   /**
-   * Rooms that have [clients](client.md). Keep it below `openMax`, so that space remains for the
-   * rooms that peers sync.
+   * Rooms that have clients. Keep it below `openMax`, so that space remains for the rooms that
+   * peers sync.
    */
   clientRoomsMax: number
 }
