@@ -80,7 +80,7 @@ const servers: readonly Line[] = [
     others: { 'Socket.IO': 'socket.io: visits/s' }
   },
   {
-    what: 'Time between two values, for 10,000 clients that watch one busy counter',
+    what: 'Time between updates, for 10,000 clients that watch one busy counter',
     row: 'watchers',
     unit: 's',
     ours: 'ours: 10,000 clients, seconds between two values'
@@ -123,15 +123,15 @@ const disks: readonly Line[] = [
 ]
 
 const pubs: readonly Line[] = [
-  ofPub('CPU of a pub for a message, with its heartbeats: 600 users in groups of four', 'ms', '600', 'a message, ms of CPU'),
-  ofPub('The same with 6,000 users', 'ms', '6,000', 'a message, ms of CPU'),
-  ofPub('CPU of a saturated pub for a message: 600 users', 'ms', '600', 'a message at saturation, ms of CPU'),
-  ofPub('The same with 6,000 users', 'ms', '6,000', 'a message at saturation, ms of CPU'),
-  ofPub('CPU of a pub with 6,000 idle users', 'ms a second', '6,000', 'an idle second, ms of CPU'),
-  ofPub('Heap of that pub for a user', 'kB', '6,000', 'a user, kB'),
-  ofPub('Heap of that pub for an empty room in memory', 'kB', '6,000', 'a loaded room, kB'),
+  ofPub('Server CPU for a message, with heartbeats: 600 users in groups of four', 'ms', '600', 'a message, ms of CPU'),
+  ofPub('Server CPU for a message, with heartbeats: 6,000 users', 'ms', '6,000', 'a message, ms of CPU'),
+  ofPub('Server CPU for a message at full load: 600 users', 'ms', '600', 'a message at saturation, ms of CPU'),
+  ofPub('Server CPU for a message at full load: 6,000 users', 'ms', '6,000', 'a message at saturation, ms of CPU'),
+  ofPub('Server CPU with 6,000 idle users', 'ms a second', '6,000', 'an idle second, ms of CPU'),
+  ofPub('Server heap for each of 6,000 users', 'kB', '6,000', 'a user, kB'),
+  ofPub('Server heap for an empty room in memory', 'kB', '6,000', 'a loaded room, kB'),
   {
-    what: 'CPU of a sender, a pub and a receiver together, for a short message in a private group',
+    what: 'CPU of sender, server and receiver together, for a short message in a private group',
     row: 'private',
     unit: 'µs',
     ours: 'ours: a group, µs of CPU one at a time',
@@ -155,14 +155,14 @@ const lists: readonly Line[] = [
     others: { 'Yjs, which encrypts nothing,': 'yjs: join' }
   },
   {
-    what: 'CPU of a browser to reload those messages',
+    what: 'CPU of a browser to reload 30,000 stored messages',
     row: 'join',
     unit: 'ms',
     ours: 'a group: reload',
     others: { Yjs: 'yjs: reload' }
   },
   {
-    what: 'CPU of the page until it has the newest 30 messages, with `newestFirst`',
+    what: 'CPU of a page to fetch the newest 30 of 30,000 messages, with `newestFirst`',
     row: 'join',
     unit: 'ms',
     ours: 'a group: first screen',
@@ -179,35 +179,35 @@ const lists: readonly Line[] = [
 ]
 
 const social: readonly Line[] = [
-  ofSocial('CPU of a start with 30,000 signed items of 300 people, until the newest 20 posts', 'ms', 'a start'),
+  ofSocial('CPU to start with 30,000 signed items of 300 people, and get the newest 20 posts', 'ms', 'a start'),
   {
-    what: 'The same after a kill, with 700 posts since the image',
+    what: 'CPU to start with 30,000 items after a kill, with 700 posts since the last snapshot',
     row: 'social',
     unit: 'ms',
     ours: 'ours after a kill at 30,000: a start, ms'
   },
-  ofSocial('CPU of the first thread after that start', 'ms', 'the first thread'),
+  ofSocial("CPU of the first search for a post's replies in 30,000 items", 'ms', 'the first thread'),
   {
-    what: 'The same with a schema and [`asStored`](records.md#the-first-views-of-a-long-list)',
+    what: 'CPU of the first search for replies, with a schema and [`asStored`](records.md#the-first-views-of-a-long-list)',
     row: 'social',
     unit: 'ms',
     ours: 'ours with asStored at 30,000: the first thread, ms'
   },
   {
-    what: 'The same with a schema, without `asStored`',
+    what: 'CPU of the first search for replies, with a schema but no `asStored`',
     row: 'social',
     unit: 'ms',
     ours: 'ours with a schema at 30,000: the first thread, ms'
   },
-  ofSocial('CPU of a second thread, right after the first', 'ms', 'the second thread'),
-  ofSocial('CPU in the background after these threads, which builds our index', 'ms', 'background work for threads'),
-  ofSocial('CPU of a further thread, once the index is built', 'ms', 'a further thread'),
-  ofSocial('CPU of the first hashtag', 'ms', 'the first hashtag'),
-  ofSocial('CPU in the background after the first hashtags', 'ms', 'background work for hashtags'),
-  ofSocial('Heap after those threads and hashtags', 'MB', 'heap'),
-  ofSocial('CPU of a start with 300,000 items', 'ms', 'a start', '300,000'),
-  ofSocial('CPU of the first thread with 300,000 items', 'ms', 'the first thread', '300,000'),
-  ofSocial('CPU in the background after the first threads, with 300,000 items', 'ms', 'background work for threads', '300,000'),
+  ofSocial("CPU of the second search for a post's replies, before they are indexed", 'ms', 'the second thread'),
+  ofSocial('Background CPU after two searches for replies, while we index them', 'ms', 'background work for threads'),
+  ofSocial("CPU of a search for a post's replies, once they are indexed", 'ms', 'a further thread'),
+  ofSocial('CPU of the first search for a hashtag', 'ms', 'the first hashtag'),
+  ofSocial('Background CPU after two searches for hashtags', 'ms', 'background work for hashtags'),
+  ofSocial('Heap with 30,000 items, after searches for replies and hashtags', 'MB', 'heap'),
+  ofSocial('CPU to start with 300,000 items', 'ms', 'a start', '300,000'),
+  ofSocial("CPU of the first search for a post's replies in 300,000 items", 'ms', 'the first thread', '300,000'),
+  ofSocial('Background CPU after two searches for replies in 300,000 items', 'ms', 'background work for threads', '300,000'),
   ofSocial('Heap with 300,000 items', 'MB', 'heap', '300,000')
 ]
 
@@ -215,7 +215,7 @@ const sections = {
   'Between hosts': hosts,
   'Servers and their clients': servers,
   'Restarts and large data': disks,
-  'Pubs and rooms': pubs,
+  'Private groups and rooms': pubs,
   'Pages and long lists': lists,
   'A social app': social
 }
@@ -228,18 +228,18 @@ function ofPub(what: string, unit: string, users: string, part: string): Line {
 function ofRestart(what: string, part: string): Line[] {
   const line = (title: string, when: string): Line => ({ what: title, row: 'restart', unit: 'ms', ours: `ours: ${part}${when}` })
   return [
-    { ...line(`CPU of a restart with ${what}, from [an image](restart.md)`, ''), others: { Redis: `Redis: ${part}` } },
-    line('The same after a kill, with 2 % more names since the image', ', after a kill'),
-    line('The same without an image, as after an upgrade', ', without an image')
+    { ...line(`CPU to restart with ${what}, from [a snapshot](restart.md)`, ''), others: { Redis: `Redis: ${part}` } },
+    line(`CPU to restart after a kill, with ${what} and 2 % more since the snapshot`, ', after a kill'),
+    line(`CPU to restart with ${what} and no snapshot, as after an upgrade`, ', without an image')
   ]
 }
 
 function ofPeaks(what: string, subject: string): Line[] {
   const line = (title: string, part: string): Line => ({ what: title, row: 'peaks', unit: 'MB', ours: `${subject}: ${part}` })
   return [
-    line(`Peak memory of a host with ${what}, without an image`, 'a start with image: false'),
-    line('The same while it writes an image', 'writing an image'),
-    line('The same after it has started from an image, and read every name', 'reading all after a start from an image')
+    line(`Peak memory with ${what}, without [snapshots](restart.md)`, 'a start with image: false'),
+    line(`Peak memory with ${what}, while writing a snapshot`, 'writing an image'),
+    line(`Peak memory to load ${what} from a snapshot and read them all`, 'reading all after a start from an image')
   ]
 }
 
@@ -272,7 +272,7 @@ export function planningOf(results: readonly Result[]): string {
   const tables = Object.entries(sections).flatMap(([title, lines]) => [
     `### ${title}`,
     '',
-    '| what | pull-gossip | compared with | runs | row |',
+    '| what | pull-gossip | others (same unit) | runs | benchmark name |',
     '|---|---|---|---|---|',
     ...lines.flatMap((line) => textOf(results, line)),
     ''

@@ -23,70 +23,98 @@ export const streamLimits = [
 /** The limits that only rooms have. */
 export type OwnRoomLimits = {
   /**
-   * Rooms in memory. Calls of `rooms.open` may exceed it. A further 1/32 of this number is then
-   * still available for rooms that your code has not opened.
+   * Rooms that a host keeps in memory at once.
+   *
+   * `rooms.open` succeeds even beyond this limit. If the open rooms fill it, the host still loads
+   * up to `openMax / 32` closed rooms, so that those can sync too.
    */
   openMax: number
-  /** Bytes of all rooms in memory, counted like `bytesMax`. Calls of `rooms.open` may exceed it. */
+  /**
+   * Estimated memory of all loaded rooms together.
+   *
+   * It is counted like a store's `bytesMax`. `rooms.open` succeeds even beyond this limit.
+   */
   loadedBytesMax: number
   /**
-   * A room that your code does not have open leaves memory after this time without a change. With
-   * signed rooms, keep it at six times their `pingMs` or more, because it takes that long to detect
-   * changes that a relaying host withholds.
+   * A closed room is unloaded from memory after this time without a change.
+   *
+   * If your rooms are signed stores, keep this at six times their `pingMs` or more. Otherwise a
+   * room is unloaded before it can notice that a peer withholds changes.
    */
   idleMs: number
   /**
-   * How long a room in regular use stays in memory after a change, while memory is free. It is 0 if
-   * you set `idleMs` but not `warmMs`.
+   * How long a large or often used room stays in memory after a change, if memory is plentiful.
+   *
+   * If you set `idleMs`, the default is 0.
    */
   warmMs: number
   /** A room that is syncing with a peer stays in memory at least this long. */
   turnMs: number
-  /** The time that your function `options` may take to return a room's options. */
+  /** Timeout for the function `options` that you pass to `createRooms`. */
   optionsMs: number
-  /** Streams that are open at once. */
+  /** Streams to peers that are open at once. */
   streamsMax: number
-  /** Rooms that one end of a stream may ask to sync at the same time. Further rooms take turns. */
+  /**
+   * Rooms that a host asks one peer to sync at the same time. Further rooms take turns.
+   *
+   * The limit is for each end of each stream.
+   */
   sessionsMax: number
   /**
-   * Open rooms that have caught up and keep syncing, for all peers together. They do not count
-   * toward `sessionsMax`. It is 0 if you set `sessionsMax` but not `keptMax`.
+   * Open rooms that sync continuously instead of taking turns, for all peers together.
+   *
+   * Once an open room has caught up, it counts toward this limit instead of `sessionsMax`. If you
+   * set `sessionsMax`, the default is 0.
    */
   keptMax: number
-  /** Rooms that the peer of one stream may create. A higher `wantsMax` raises the default. */
+  /**
+   * Rooms that a peer may create over one stream.
+   *
+   * A higher `wantsMax` raises the default.
+   */
   createdMax: number
-  /** Rooms at this host, beyond which no peer may create one. */
+  /** Once a host has this many rooms, peers cannot create more. */
   roomsMax: number
   /**
-   * Rooms that the peer of one stream may ask to keep in sync (its option `want`). Further ones are
-   * refused.
+   * Rooms that a peer may subscribe to over one stream.
+   *
+   * A peer subscribes with its option `want`. Further rooms are refused.
    */
   wantsMax: number
   /**
-   * Rooms that the peers of all streams together may ask to keep in sync. Beyond it, each stream
-   * may still ask for `allWantsMax / streamsMax` rooms.
+   * Subscriptions to rooms, for all peers together.
+   *
+   * Beyond it, each stream may still subscribe to `allWantsMax / streamsMax` rooms.
    */
   allWantsMax: number
   /**
-   * Rooms that are loaded into memory for one stream in a second. A burst may have five times as
-   * many.
+   * Rooms that a host loads into memory each second for one peer.
+   *
+   * The limit is for each stream. A burst may have five times as many.
    */
   loadsPerSecondMax: number
   /**
-   * Rooms that are loaded into memory for all streams together in a second. All
-   * [clients](client.md) together have the same limit.
+   * Rooms that a host loads into memory each second for all peers together.
+   *
+   * All clients together have a second allowance of this size.
    */
   allLoadsPerSecondMax: number
   /**
-   * Bytes that a stream has received, and that wait for their rooms. At this limit, the stream
-   * stops reading.
+   * Bytes that a stream may receive before its rooms have processed them.
+   *
+   * At this limit, the stream stops reading.
    */
   queuedMax: number
-  /** [Clients](client.md) of all rooms together, including those whose room is still loading. */
+  /**
+   * Clients (web pages that use `createClient`) of all rooms together.
+   *
+   * Clients whose room is still loading count too.
+   */
   allClientsMax: number
   /**
-   * Rooms that have clients. Keep it below `openMax`, so that space remains for the rooms that
-   * peers sync.
+   * Rooms that clients (web pages that use `createClient`) may use at once.
+   *
+   * Keep it below `openMax`, so that space remains for the rooms that peers sync.
    */
   clientRoomsMax: number
 }
