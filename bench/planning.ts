@@ -3,7 +3,7 @@
  */
 import type { Figure } from './figures.js'
 import type { Result } from './results.js'
-import { medianText, runsText } from './rounded.js'
+import { machinesText, medianText, runsText } from './rounded.js'
 
 /** One line of the table. `ours` and the values of `others` are subjects of figures in `row`. */
 type Line = { what: string; row: string; unit: string; ours: string; others?: Record<string, string> }
@@ -278,7 +278,7 @@ export function planningOf(results: readonly Result[]): string {
     ''
   ])
   const shown = results.filter(({ row }) => Object.values(sections).flat().some((line) => line.row === row))
-  return [...tables, `Measured with ${[...new Set(shown.map(({ machine }) => machine))].join('; ')}.`].join('\n')
+  return [...tables, machinesText(shown)].join('\n')
 }
 
 /** Returns the figures that the page shows in one line, or nothing if ours was not measured. */

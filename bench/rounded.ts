@@ -3,6 +3,7 @@
  * by more than the third digit.
  */
 import { median, type Figure } from './figures.js'
+import type { Result } from './results.js'
 
 export function medianText({ runs }: Figure): string {
   return median(runs).toLocaleString('en', { maximumSignificantDigits: 2 })
@@ -21,4 +22,13 @@ export function ratioText(ratio: number): string {
 export function runsText(figures: readonly Figure[]): string {
   const counts = figures.map(({ runs }) => runs.length)
   return [...new Set([Math.min(...counts), Math.max(...counts)])].join(' to ')
+}
+
+/** Names the machine of each row. */
+export function machinesText(results: readonly Result[]): string {
+  const machines = [...new Set(results.map(({ machine }) => machine))]
+  if (machines.length === 1) return `Measured with ${machines.join()}.`
+  const rowsOf = (machine: string): string[] => results.filter((one) => one.machine === machine).map(({ row }) => `\`${row}\``)
+  const items = machines.map((machine) => `- ${machine}: ${rowsOf(machine).join(', ')}`)
+  return ['The benchmarks ran on machines of different speeds, so compare figures only within one benchmark:', '', ...items].join('\n')
 }

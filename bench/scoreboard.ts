@@ -4,7 +4,7 @@
  */
 import { median, type Figure } from './figures.js'
 import type { Result } from './results.js'
-import { medianText, ratioOf, ratioText, runsText } from './rounded.js'
+import { machinesText, medianText, ratioOf, ratioText, runsText } from './rounded.js'
 
 /** How to read the figures of a row that has rivals. */
 type Contest = {
@@ -67,8 +67,7 @@ export function ratiosOf(results: readonly Result[]): string {
     const contest = contests[result.row]
     return contest === undefined ? [] : [sectionOf(result, contest)]
   })
-  const machines = new Set(results.filter(hasRivals).map(({ machine }) => machine))
-  return [...sections, `Measured with ${[...machines].join('; ')}.`].join('\n\n')
+  return [...sections, machinesText(results.filter(hasRivals))].join('\n\n')
 }
 
 function sectionOf({ row, figures, remarks = [] }: Result, contest: Contest): string {
