@@ -8,8 +8,11 @@ import { fileURLToPath } from 'node:url'
 
 export const root = fileURLToPath(new URL('../..', import.meta.url))
 
-/** These folders need the packed package, or more. They start in this order. */
-const heavyFolders = ['system', 'release', 'program', 'docs']
+/**
+ * These folders need the packed package, or more. They start in this order: tests that mostly wait
+ * come first, while others can still use the idle processors.
+ */
+const heavyFolders = ['program', 'system', 'release', 'docs']
 /** The other folders mostly compute, except these: they meet sockets and files, which differ between versions of Node. */
 const systemPaths = /^test\/(adapters|journal|transport|node(?!\/mesh))\//
 /** Each process takes up to a gigabyte, and optimizes the library again. Beyond eight cores, more gain little. */
@@ -58,7 +61,7 @@ export function jobsOf(files, scope) {
   const long = light.filter((file) => playsHistories(file) || sharesRuns(file) || hasSlowTests(file))
   const small = scope === 'all' ? light.filter((file) => !long.includes(file)) : []
   const partOf = (file) => scope === 'all' || sharesRuns(file) ? 'all' : playsHistories(file) ? 'histories' : 'slow'
-  return [...shared(small, 'all'), ...heavy.map((file) => ({ files: [file], part: 'all' })), ...grouped(long, partOf)]
+  return [...shared(small, 'all'), ...grouped(long, partOf), ...heavy.map((file) => ({ files: [file], part: 'all' }))]
 }
 
 /** Puts neighbours into one process, where V8 has optimized their code already. Simulations take longest, and come first. */
