@@ -30,5 +30,7 @@ export function machinesText(results: readonly Result[]): string {
   if (machines.length === 1) return `Measured with ${machines.join()}.`
   const rowsOf = (machine: string): string[] => results.filter((one) => one.machine === machine).map(({ row }) => `\`${row}\``)
   const items = machines.map((machine) => `- ${machine}: ${rowsOf(machine).join(', ')}`)
-  return ['The benchmarks ran on machines of different speeds, so compare figures only within one benchmark:', '', ...items].join('\n')
+  return ['The benchmarks ran on machines of different speeds, so compare figures only within one benchmark:', '', ...items].join(
+    '\n'
+  )
 }
