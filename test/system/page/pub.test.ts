@@ -91,11 +91,14 @@ test('lists the followed by name and use, and who waits, when a phone shows 10,0
 
 test('shows the signatures and authors of a member when they take more than its values', { skip }, async (t) => {
   const { url, nodeOf } = await pubOf(t, [`${ann.id} # Ann`])
-  for (const { store } of [await nodeOf(ann), await nodeOf(ann)]) {
+  // Two starts of one device. At the same time, they would take the pub's link from each other.
+  for (let start = 0; start < 2; start += 1) {
+    const node = await nodeOf(ann)
     for (let i = 0; i < 32; i += 1) {
-      store.counter(i === 0 ? 'days' : 'steps').increment()
-      await store.settled()
+      node.store.counter(i === 0 ? 'days' : 'steps').increment()
+      await node.store.settled()
     }
+    await node.close()
   }
   const line = (await opened(t, url)).locator('.people li', { hasText: 'Ann' })
   t.match(await line.innerText(), /kB of signatures\s+2 authors/)
