@@ -58,7 +58,11 @@ export class Redial<Link extends DialledLink> {
   #cancelTimer = (): void => {}
   /** The dial in progress. */
   #attempt: AbortController | null = null
+  /** Resolves when the latest dial has opened its link, or has failed. */
+  #dialled = Promise.resolve()
   #isStopped = false
+  /** Whether a last dial may still open its link. */
+  #isFinishing = false
   /** How many links in a row have ended without progress. */
   #fruitless = 0
   #hasWarned = false
@@ -74,6 +78,10 @@ export class Redial<Link extends DialledLink> {
       : stalledSync({ peer: withoutUserAndQuery(this.uri) })
   }
 
+  get isDialling(): boolean {
+    return this.#attempt !== null
+  }
+
   /** Dials, unless a dial is in progress. A successful dial replaces a silent link. */
   begin(): void {
     const { owner: { time, dial, limits: { dialMs } }, uri } = this
@@ -84,7 +92,7 @@ export class Redial<Link extends DialledLink> {
       attempt.abort(unansweredDial({ address: withoutUserAndQuery(uri), ms: dialMs }))
     })
     let connection: Connection | undefined
-    dial(uri, attempt.signal).finally(() => {
+    this.#dialled = dial(uri, attempt.signal).finally(() => {
       cancelTimeout()
       this.#attempt = null
     }).then((one) => this.#open(connection = one)).catch((error: unknown) => {
@@ -102,9 +110,17 @@ export class Redial<Link extends DialledLink> {
     if (this.#isLost) this.begin()
   }
 
+  /** Stops dialling after one more dial, which may be in progress already. Resolves when that has ended. */
+  finish(): Promise<void> {
+    this.#isStopped = this.#isFinishing = true
+    this.begin()
+    return this.#dialled
+  }
+
   /** Stops dialling. An open link stays open. */
   stop(): void {
     this.#isStopped = true
+    this.#isFinishing = false
     this.#cancelTimer()
     this.#attempt?.abort()
   }
@@ -116,7 +132,7 @@ export class Redial<Link extends DialledLink> {
 
   #open(connection: Connection): void {
     const { owner, owner: { time, limits }, link: before } = this
-    if (this.#isStopped) return connection.destroy()
+    if (this.#isStopped && !this.#isFinishing) return connection.destroy()
     const openedAt = time.now()
     const link: Link = this.link = owner.open((error) => {
       const lastedMs = time.now() - openedAt
@@ -143,8 +159,8 @@ export class Redial<Link extends DialledLink> {
   }
 
   #backOff(error: Error | null): void {
-    if (this.#isStopped) return
     this.lastError = error
+    if (this.#isStopped) return
     this.hasFailed = true
     const waitMs = this.#backoff.next(1)
     this.#checkAfter(waitMs)

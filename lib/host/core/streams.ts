@@ -29,6 +29,7 @@ export class Streams {
   /** The traffic of streams that have ended. */
   readonly #past = traffic()
   readonly #wakeQueue: WakeQueue
+  #cutAt = Infinity
   #isClosed = false
   #onIdle = (): void => {}
 
@@ -68,6 +69,20 @@ export class Streams {
     return { session, stream }
   }
 
+  /**
+   * Like `Core.open`, for a link of a node. A closing node's last dial gets a session too. Users do
+   * not hear of that one, because a listener for `connect` may expect an open store.
+   */
+  beginLink(options: SessionOptions, ends: StreamEnds): { session: Session; stream: SessionStream } {
+    const { gracefulClose } = this.core
+    if (gracefulClose?.canAdd !== true) return this.core.open(options, ends)
+    const { session, stream } = this.begin(options, ends)
+    session.setHidden(true)
+    stream.cutNoLaterThan(this.#cutAt)
+    gracefulClose.add(session)
+    return { session, stream }
+  }
+
   /** Reports that a session has ended. Its stream may still be read. */
   ended(session: Session, error: Error | null): void {
     const { core } = this
@@ -77,11 +92,13 @@ export class Streams {
     if (isUnwatched === true && error !== null && !core.isClosed && !isOwnAbort(error, stream?.sourceEnd)) {
       warnOfFailure(error, { host: core, subject: `a stream of "${core.host}" failed`, hint: 'pass onEnd to createStream' })
     }
+    core.gracefulClose?.ended(session, error)
     core.call(() => onEnd?.(error))
   }
 
   /** Sets the deadline at which the open streams are aborted. */
   cutAt(at: number): void {
+    this.#cutAt = at
     for (const { stream } of this.open.values()) stream.cutNoLaterThan(at)
   }
 

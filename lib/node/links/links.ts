@@ -5,6 +5,7 @@
  * queue until the current actions are done.
  */
 import type { Core } from '../../host/core/core.js'
+import { needsLastDial, type LastDials } from '../../host/core/graceful-close.js'
 import { ActionQueue } from './action-queue.js'
 import type { DialAction, DialInput } from '../../protocol/dial/actions.js'
 import { Dial, type DialOptions } from '../../protocol/dial/dial.js'
@@ -122,16 +123,28 @@ export class Links {
     if (!this.dial.keeps(host) && this.dial.link(host) === null && !this.open.hasHost(host)) this.node.dropUnsent(host)
   }
 
-  /** Stops dialling and accepting. Open links still send their queued packets. */
-  close(): void {
+  /**
+   * Stops accepting and dialling, except for the last dials of hosts that lack local writes. Open
+   * links still send their queued packets.
+   */
+  close(): LastDials {
+    const owed = this.dial.unlinked()
+      .filter(({ hostOrUri, isDialling }) => needsLastDial(this.core.replica, hostOrUri, isDialling))
+      .map(({ hostOrUri }) => hostOrUri)
     this.#isClosed = true
     this.open.drain()
-    this.handle({ type: 'close' })
+    this.handle({ type: 'close', owed })
+    return {
+      isUnderWay: () => this.dial.isDialling,
+      failureOf: (hostOrUri) => this.failureOf(hostOrUri),
+      stop: () => this.handle({ type: 'close' })
+    }
   }
 
   #run(step: () => Action[]): void {
     this.#queue.run(step)
     this.#alarm(this.#isClosed ? Infinity : this.dial.deadlineAt)
+    this.core.gracefulClose?.review()
   }
 
   #perform(action: Action): void {
@@ -158,6 +171,7 @@ export class Links {
         return core.expectPeer(action.hostOrUri)
       case 'forget':
         core.forgetPeer(action.hostOrUri)
+        if (action.hostOrUri.includes('://')) core.gracefulClose?.forget(action.hostOrUri)
         // The host's `disconnect` event must come before its `lost` events.
         return this.#queue.append({ type: 'reportLost', host: action.hostOrUri })
       case 'connected':
@@ -168,7 +182,7 @@ export class Links {
       case 'backoff': {
         const { hostOrUri, waitMs, failures, error } = action
         if (error !== null || hostOrUri.includes('://')) this.#failures.set(hostOrUri, error)
-        return node.emit('backoff', hostOrUri, { waitMs, failures, error })
+        return this.#isClosed ? undefined : node.emit('backoff', hostOrUri, { waitMs, failures, error })
       }
       case 'drain':
         return node.emit('drain', action.host)

@@ -59,7 +59,7 @@ export class OpenLinks {
       delayMs: 0,
       extension: port
     }
-    const { session, stream } = this.core.open(options, {
+    const { session, stream } = this.core.streams.beginLink(options, {
       onEnd: (error) => this.links.ended(link, { error, left: session.left, mirrored: session.mirrored }),
       onDone: () => this.#remove(link)
     })
@@ -77,9 +77,12 @@ export class OpenLinks {
     open.session.close(reason)
   }
 
-  /** Marks all links as draining. */
+  /** Marks all links as draining. Those that this node has just dialled are hidden like its last dials. */
   drain(): void {
-    for (const open of this.#all.values()) open.isDraining = true
+    for (const open of this.#all.values()) {
+      open.isDraining = true
+      if (open.link.uri !== null && open.session.peer === null) open.session.setHidden(true)
+    }
   }
 
   /** Destroys all connections immediately. */

@@ -17,8 +17,11 @@ export type DialInput<Connection = unknown> =
   | { type: 'keep'; host: string; isKept: boolean }
   /** Stop keeping a host, or all hosts that `connect` found at an address. Close their links. */
   | { type: 'disconnect'; hostOrUri: string }
-  /** Stop keeping all hosts, stop dialling and refuse new connections. Open links stay open. */
-  | { type: 'close' }
+  /**
+   * Stop keeping all hosts, stop dialling and refuse new connections. Open links stay open. The hosts
+   * and addresses in `owed` are kept until the next `close`, and dialled once more at each address.
+   */
+  | { type: 'close'; owed?: readonly string[] }
   /** This node now listens at these addresses. */
   | { type: 'listening'; uris: readonly string[] }
   /** Another host dialled this node. The result is `open` or `refuse`. */

@@ -95,6 +95,18 @@ export class Dial<Connection = unknown> {
     return this.limits.peersMax - this.#inbound.size - this.dialler.outboundCount - meshLinks.length
   }
 
+  /** Whether a dial has not connected yet. */
+  get isDialling(): boolean {
+    return this.dialler.isDialling
+  }
+
+  /** Returns the kept hosts and addresses that have no link, and whether each is being dialled. */
+  unlinked(): { hostOrUri: string; isDialling: boolean }[] {
+    return [...this.dialler.targets.all]
+      .filter(({ name, isSeeker, hasLeft }) => !isSeeker && !hasLeft && !this.pairs.has(name))
+      .map(({ name, isDialling }) => ({ hostOrUri: name, isDialling }))
+  }
+
   keeps(host: string): boolean {
     return this.dialler.targets.kept(host) !== undefined
   }
@@ -182,7 +194,7 @@ export class Dial<Connection = unknown> {
       case 'disconnect':
         return this.#disconnect(input.hostOrUri, now)
       case 'close':
-        return this.#close()
+        return this.#close(input.owed ?? [])
       case 'listening':
         return void (this.uris = input.uris)
       case 'accepted':
@@ -248,9 +260,9 @@ export class Dial<Connection = unknown> {
     }
   }
 
-  #close(): void {
+  #close(owed: readonly string[]): void {
     this.#isClosed = true
-    this.dialler.close()
+    this.dialler.close(owed)
   }
 
   #accepted(connection: Connection, address: string | null, now: number): void {
@@ -378,7 +390,9 @@ export class Dial<Connection = unknown> {
     if (target !== undefined && chosen?.message != null) target.setAdvertised(chosen.message.uris)
     // The report waits for the first link message, which has the host's addresses.
     if (chosen !== null && chosen.isKeptByPeer !== null) this.#reportConnected(host, chosen, now)
-    if (chosen?.isKeptByPeer === false && target === undefined && !chosen.isLasting) pair.close('unkept')
+    // A closed node keeps no host, but its links must stay until they have delivered its last writes.
+    const isNeeded = target !== undefined || this.#isClosed
+    if (chosen?.isKeptByPeer === false && !isNeeded && !chosen.isLasting) pair.close('unkept')
     if (pair.chosen === null && this.#reported.has(host)) {
       if (target === undefined) this.#reportDisconnected(host, error)
       else this.#reported.set(host, null)
@@ -390,7 +404,8 @@ export class Dial<Connection = unknown> {
 
   #reportConnected(host: string, link: Link, now: number): void {
     const before = this.#reported.get(host)
-    if (before === link) return
+    // The user does not hear of a closed node's last dials.
+    if (before === link || (this.#isClosed && this.keeps(host))) return
     this.#reported.set(host, link)
     this.request({ type: 'connected', host, link, how: before === undefined ? 'new' : before === null ? 'again' : 'moved' })
     // A host that listens has just dialled this node. It may be a host that this node failed to

@@ -50,6 +50,8 @@ export class Dialler {
   readonly #handshakes = new Map<Link, Target>()
   readonly #attempts = new Set<DialAttempt>()
   readonly #resolved: ResolvedAddresses
+  /** How many more dials each target gets, without a backoff; null until the node closes. */
+  #dialsLeft: Map<Target, number> | null = null
 
   constructor(private readonly dial: Dial) {
     this.targets = new Targets(dial)
@@ -60,6 +62,10 @@ export class Dialler {
   /** Whether `outboundMax` targets are kept. */
   get isFull(): boolean {
     return this.targets.keptCount >= this.dial.limits.outboundMax
+  }
+
+  get isDialling(): boolean {
+    return this.#attempts.size > 0
   }
 
   /** The number of targets that have an outbound link, or need one. */
@@ -104,9 +110,13 @@ export class Dialler {
     this.#remove(target)
   }
 
-  /** Removes all targets. */
-  close(): void {
-    for (const target of [...this.targets.all]) this.#remove(target)
+  /** Removes all targets but those in `owed`, which get one last dial at each of their addresses. */
+  close(owed: readonly string[]): void {
+    this.#dialsLeft = new Map()
+    for (const target of [...this.targets.all]) {
+      if (target.isSeeker || !owed.includes(target.name)) this.#remove(target)
+      else this.#dialsLeft.set(target, target.addresses.length - (target.isDialling ? 1 : 0))
+    }
   }
 
   /** See `Dial.resolvedToTry`. */
@@ -202,6 +212,7 @@ export class Dialler {
     this.targets.markBack(this.targets.of(host))
     const target = this.#endHandshake(link)
     if (target === null || uri === null) return
+    this.#dialsLeft?.delete(target)
     const { isSeeker } = target
     this.targets.resetSelfDials(target, uri)
     const wasThere = resolved !== null && this.#resolved.owner(resolved) === host
@@ -279,7 +290,7 @@ export class Dialler {
     const { dialsMax, dialMs } = this.dial.limits
     this.#evictLeft()
     if (this.#attempts.size >= dialsMax) return
-    const due = [...this.targets.all].filter((target) => target.dialAt <= now && this.#needsDial(target))
+    const due = [...this.targets.all].filter((target) => this.#isDue(target, now) && this.#needsDial(target))
     // The most overdue target goes first. Otherwise dead addresses could fill `dialsMax` forever.
     for (const target of due.sort((a, b) => a.dialAt - b.dialAt)) {
       if (this.#attempts.size >= dialsMax) return
@@ -287,6 +298,7 @@ export class Dialler {
       if (uri === undefined) continue
       const attempt = { target, uri, wait: new Patience(dialMs, now) }
       target.startAttempt(attempt, now)
+      this.#dialsLeft?.set(target, (this.#dialsLeft.get(target) ?? 0) - 1)
       this.#attempts.add(attempt)
       this.dial.request({ type: 'dial', attempt })
     }
@@ -372,6 +384,10 @@ export class Dialler {
   #retryOrRemove(target: Target, now: number): void {
     if (target.isWanted) this.backOff(target, null, now)
     else this.#remove(target)
+  }
+
+  #isDue(target: Target, now: number): boolean {
+    return this.#dialsLeft === null ? target.dialAt <= now : (this.#dialsLeft.get(target) ?? 0) > 0
   }
 
   #needsDial(target: Target): boolean {

@@ -76,9 +76,13 @@ export class Target {
     return this.addresses.filter((uri) => !this.#selfDials.has(uri))
   }
 
-  /** Whether the target has an address, and no dial or handshake in progress. */
+  /** Whether a dial or its handshake is in progress. */
+  get isDialling(): boolean {
+    return this.attempt !== null || this.link !== null
+  }
+
   get canDial(): boolean {
-    return this.attempt === null && this.link === null && this.addresses.length > 0
+    return !this.isDialling && this.addresses.length > 0
   }
 
   /** Whether the user still keeps this target, by an address or by name. */

@@ -1,9 +1,9 @@
 /**
- * A close that gives up on a connected peer warns if no other copy of the local writes exists.
+ * A close that cannot deliver to a peer warns if no other copy of the local writes exists.
  */
 import { MemoryLevel } from 'memory-level'
 import test from 'tape'
-import { createBus, createGossip, link, type Store } from '../../../index.js'
+import { createBus, createFlood, createGossip, link, type Store } from '../../../index.js'
 import { Client } from '../../../lib/client/page/client.js'
 import { openLevel } from '../../../lib/entries/level.js'
 import { Clock } from '../../support/clock.js'
@@ -40,6 +40,55 @@ test('warns when close gives up on an expected peer that has not greeted yet', a
   store.counter('calls').increment()
   await close(clock, store)
   t.match(warnings.join(), /"server".*settled\(\)/)
+})
+
+const refused = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })
+
+/** Each prepares a store, and returns what happens once the close has begun. */
+const losses: Record<string, [prepare: (store: Store) => () => void, cause: RegExp]> = {
+  'an expected peer is away': [(store) => {
+    store.expect('server')
+    return () => {}
+  }, /"server".*not connected/],
+  'the peer of a stream with an id does not greet': [(store) => {
+    new FakePeer(store.createStream('server'))
+    return () => {}
+  }, /"server".*closeMs/],
+  'a stream without an id finds no server': [(store) => {
+    const peer = new FakePeer(store.createStream())
+    return () => peer.stop(refused)
+  }, /ECONNREFUSED/],
+  'the connection breaks meanwhile': [(store) => {
+    const peer = new FakePeer(store.createStream()).hello('server')
+    return () => peer.stop(new Error('the cable was pulled'))
+  }, /"server".*the cable was pulled/]
+}
+
+for (const [when, [prepare, cause]] of Object.entries(losses)) {
+  test(`warns at close, with the cause, when ${when}`, (t) => {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const store = storeAt(clock, 'client')
+    const meanwhile = prepare(store)
+    store.counter('calls').increment()
+    void store.close()
+    meanwhile()
+    clock.run(2_000)
+    t.equal(warnings.length, 1)
+    t.match(warnings.join(), cause)
+    t.end()
+  })
+}
+
+test('warns at the close of a flood when its stream finds no server', (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const flood = createFlood({ host: 'client', time: clock, now: clock.date })
+  const peer = new FakePeer(flood.createStream())
+  flood.append('hello')
+  void flood.close()
+  peer.stop(refused)
+  clock.run(10)
+  t.match(warnings.join(), /may be lost.*ECONNREFUSED/)
+  t.end()
 })
 
 const harmless: Record<string, (clock: Clock, store: Store) => void> = {
