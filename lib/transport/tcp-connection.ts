@@ -2,14 +2,22 @@
  * Defines the connections of `createServer` and `connect`. They are pull-streams, and also streams
  * of Node, because programs written for pull-net often wrap them with `toPull.duplex`.
  */
+import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import type { Abort, SourceCallback } from '../base/pull.js'
 import type { Connection } from './connection.js'
+import { holdSocket } from './socket.js'
 
 /** A call of `write` or `end` that waits for the sink's next read. */
 type Write = { end: Abort; bytes?: Uint8Array; done: () => void }
 
-/** A program uses `source` and `sink`, or the methods of Node, but not both. */
+/** Node's streams have accessors with these names, but a program may use them for fields of its own. */
+const stateNames = ['closed', 'destroyed', 'errored']
+
+/**
+ * A program uses `source` and `sink`, or the methods of Node, but not both. Either way, it can
+ * listen for `close` and `error`.
+ */
 export class TcpConnection extends Duplex implements Connection {
   readonly source: Connection['source']
   readonly sink: Connection['sink']
@@ -17,9 +25,25 @@ export class TcpConnection extends Duplex implements Connection {
   #read: SourceCallback<Uint8Array> | null = null
   #write: Write | null = null
   #isSunk = false
+  #isReadByNode = false
 
-  constructor(inner: Connection) {
+  static {
+    for (const name of stateNames) {
+      Object.defineProperty(this.prototype, name, {
+        configurable: true,
+        get(this: Duplex): unknown {
+          return Reflect.get(Duplex.prototype, name, this)
+        },
+        set(this: Duplex, value: unknown) {
+          Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true })
+        }
+      })
+    }
+  }
+
+  constructor(socket: Socket) {
     super()
+    const { connection: inner } = holdSocket(socket, (error) => this.#onClosed(error))
     this.#inner = inner
     this.source = inner.source
     this.sink = inner.sink
@@ -34,6 +58,7 @@ export class TcpConnection extends Duplex implements Connection {
   }
 
   override _read(): void {
+    this.#isReadByNode = true
     this.#inner.source(null, (end, bytes) => (end instanceof Error ? this.destroy(end) : this.push(end ? null : bytes)))
   }
 
@@ -49,6 +74,15 @@ export class TcpConnection extends Duplex implements Connection {
     // After a clean end the connection closes by itself, once its last bytes are sent.
     if (!this.readableEnded || !this.writableFinished) this.#inner.destroy(error ?? undefined)
     done(error)
+  }
+
+  /**
+   * Emits `error` and `close`. A reader of Node gets them after its last bytes instead. Without a
+   * listener nothing happens, so that a later reader still learns how the connection has ended.
+   */
+  #onClosed(error?: Error): void {
+    const isHeard = this.listenerCount('close') > 0 || this.listenerCount('error') > 1
+    if (isHeard && !this.#isReadByNode) this.destroy(error)
   }
 
   #offer(write: Write): void {
