@@ -3,13 +3,10 @@
  * does not keep the process alive.
  */
 import type { Replica } from '../../protocol/replica/replica.js'
-import { alarmOf, type Time } from '../../base/time.js'
+import { alarmOf, clockCheckAt, type Time } from '../../base/time.js'
 
 /** The pause between two sweeps, so that other work can run. */
 export const restMs = 5
-
-/** The longest wait, because the system clock may be changed in the meantime. */
-const waitMsMax = 60_000
 
 /** Starts sweeping. Returns a function that stops it. */
 export function sweepBy(time: Time, clock: () => number, replica: Replica): () => void {
@@ -17,7 +14,7 @@ export function sweepBy(time: Time, clock: () => number, replica: Replica): () =
   let isStopped = false
   const arm = (): void => {
     if (isStopped || lifetimes.nextAt === Infinity) return
-    alarm(time.now() + Math.min(Math.max(restMs, lifetimes.nextAt - clock()), waitMsMax))
+    alarm(clockCheckAt(time, Math.max(restMs, lifetimes.nextAt - clock())))
   }
   const alarm = alarmOf(time, () => {
     replica.sweep()

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { bigint } from '../../../index.js'
-import { budget, distinct, slidingWindow } from '../../../lib/entries/kinds.js'
+import { budget, distinct, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
@@ -111,5 +111,25 @@ test('keeps the write and the order of events when a subscriber throws or writes
 
 test('tells the time of the option now', (t) => {
   t.equal(storeAt(new Clock(), 'a', { now: () => 1_234_567 }).now(), 1_234_567)
+  t.end()
+})
+
+test('calls the subscribers of values that end with time within a minute after a sleep, and not before', (t) => {
+  const [clock, dayMs] = [new Clock(), 86_400_000]
+  let sleptMs = 0
+  const store = storeAt(clock, 'laptop', { kinds: [expiringRegister, slidingWindow], now: () => clock.date() + sleptMs })
+  const calls = store.use(slidingWindow, 'calls', { spanMs: dayMs })
+  const status = store.use(expiringRegister, 'status', { ttlMs: dayMs })
+  const visits = store.counter('visits', { expire: store.now() + dayMs })
+  calls.add(100)
+  status.write('here')
+  visits.increment()
+  const seen = [calls, status, visits].map(seenBy)
+  clock.run(600_000)
+  t.deepEqual(seen, [[], [], []])
+  // During a sleep, the system clock runs, and timers stand still.
+  sleptMs = 2 * dayMs
+  clock.run(60_000)
+  t.deepEqual(seen, [[0], [undefined], [0]])
   t.end()
 })

@@ -1,7 +1,7 @@
 /**
  * Implements `subscribe` for values that also change when time passes, such as sliding windows.
  */
-import { alarmOf } from '../../../base/time.js'
+import { alarmOf, clockCheckAt } from '../../../base/time.js'
 import type { BasicStore } from '../basic-store.js'
 
 /**
@@ -10,12 +10,14 @@ import type { BasicStore } from '../basic-store.js'
  */
 export function watchOverTime(store: BasicStore, key: string, changesAt: () => number, listener: () => void): () => void {
   const { time } = store.core
-  const arm = (): void => alarm(time.now() + changesAt() - store.now())
+  let dueAt = changesAt()
+  const arm = (): void => alarm(clockCheckAt(time, dueAt - store.now()))
   const onChange = (): void => {
+    dueAt = changesAt()
     arm()
     listener()
   }
-  const alarm = alarmOf(time, () => store.call(onChange), true)
+  const alarm = alarmOf(time, () => (store.now() < dueAt ? arm() : store.call(onChange)), true)
   const unsubscribe = store.valueListeners.subscribe(key, onChange)
   arm()
   return store.valueListeners.untilClose(() => {
