@@ -8,7 +8,7 @@
  * Each row is an export of its own, so that a page loads only the rows that it can meet.
  */
 /* oxlint-disable max-lines -- one table is easier to search than several */
-import { GossipError, printable, type GossipErrorCode } from './errors.js'
+import { GossipError, printable, shown, type GossipErrorCode } from './errors.js'
 
 /** The names in the braces of a text. */
 type NamesIn<Text> = Text extends `${string}{${infer Name}}${infer Rest}` ? Name | NamesIn<Rest> : never
@@ -76,6 +76,23 @@ export const notPullStream = /* @__PURE__ */ failure(
   'expected the source of a pull-stream, but got {given}.',
   "Wrap a socket or any other stream first: connectionOf(socket), from 'pull-gossip/stream'."
 )
+export const nullSource = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  'expected the source of a pull-stream, but got null.',
+  'The callback of connect gets an error or null first, and then the connection: connect(port, host, (error, tcp) => …).'
+)
+export const pipedHost = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  'a store, bus or flood was piped, but it is no stream itself.',
+  'Pipe the result of its createStream() instead.'
+)
+
+/** Returns the error for something that was piped in place of a source. */
+export function wrongSource(given: unknown): GossipError {
+  if (given === null) return nullSource()
+  return typeof given === 'object' && 'createStream' in given ? pipedHost() : notPullStream({ given: shown(given) })
+}
+
 export const uncalledCodec = /* @__PURE__ */ failure(
   'ERR_OPTION',
   'doubleline.{stage} was piped without being called.',

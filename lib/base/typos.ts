@@ -1,10 +1,15 @@
 /**
  * Finds what a user meant by a misspelt name, such as that of an option or an event, and by an expiry
- * that is a duration.
+ * that is not in milliseconds since 1970.
  */
 
 /** As an instant, this is in 1973. As a duration, it is three years. */
 const durationMsMax = 1e11
+
+/** As seconds since 1970, these are 2020 and 2100. As durations, they are 18 and 47 days. */
+const secondsMin = 1.6e9
+const secondsMax = 4.1e9
+const hourMs = 3_600_000
 
 /**
  * Returns the known word that `word` most resembles, if there is one. It finds wrong capitals, a few
@@ -29,10 +34,12 @@ export function didYouMean(word: string, known: readonly string[]): string {
   return meant === undefined ? '' : ` (did you mean "${meant}"?)`
 }
 
-/** Returns a sentence without its full stop if a past expiry looks like a duration, otherwise null. */
+/** Returns a sentence without its full stop if a past expiry looks like a duration or seconds, otherwise null. */
 export function durationAdvice(expire: unknown): string | null {
   if (typeof expire !== 'number' || expire >= durationMsMax) return null
-  return `An expiry is a time in milliseconds since 1970, so for a duration pass Date.now() + ${expire}`
+  const isSeconds = expire >= secondsMin && expire < secondsMax && expire % hourMs !== 0
+  const remedy = isSeconds ? `for a time in seconds pass ${expire} * 1000` : `for a duration pass Date.now() + ${expire}`
+  return `An expiry is a time in milliseconds since 1970, so ${remedy}`
 }
 
 /** The number of edits between two words, or Infinity if one is no typo of the other. */

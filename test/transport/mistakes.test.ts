@@ -114,6 +114,13 @@ test('throws with the remedy when a socket of Node, an uncalled codec or a used 
   t.end()
 })
 
+test('throws with the remedy when a store, a bus, or the first argument of a callback is piped', (t) => {
+  const store = storeOf(t, 'client')
+  t.throws(() => pipe(store, stringify()), /ERR_OPTION.*createStream\(\)/)
+  t.throws(() => pipe(null, parse()), /ERR_OPTION.*\(error, tcp\)/)
+  t.end()
+})
+
 const handlers: [what: string, handlerOf: (store: Store) => (tcp: Connection) => void, named: RegExp][] = [
   [
     'has a misspelt option',

@@ -7,11 +7,12 @@
  * When the sink ends, the source ends too. After the owner's last frame, the peer has some time to
  * end its stream. Then the stream is "cut": both directions are aborted.
  */
-import { isGossipError, secondRead, shown, type GossipError } from '../../base/errors.js'
-import { notPullStream, reusedStream, unendedStream } from '../../base/failures.js'
+import { isGossipError, secondRead, type GossipError } from '../../base/errors.js'
+import { reusedStream, unendedStream, wrongSource } from '../../base/failures.js'
 import { ignore, type Abort, type Duplex, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump, type End } from '../../base/pump.js'
 import { spanMsMin, type Time } from '../../base/time.js'
+import { errorOfInputEnd } from './input-end.js'
 
 /** After the end, this many frames are discarded at full speed, because they may have been in flight. */
 const discardedMax = 99
@@ -39,6 +40,7 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   ended: Abort = null
   #read: Source<unknown> | null = null
   #isReadEnded = false
+  #hasFrame = false
   #discarded = 0
   #cancelCut: (() => void) | null = null
   #isFinished = false
@@ -58,11 +60,11 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   }
 
   readonly sink = (read: Source<unknown>): void => {
-    if (typeof read !== 'function') throw notPullStream({ given: shown(read) })
+    if (typeof read !== 'function') throw wrongSource(read)
     if (this.#read !== null) throw reusedStream()
     this.#read = read
     if (this.ended !== null) return this.#abortRead()
-    pump(read, () => this.#isReadEnded, (frame, next) => this.#owner.onFrame(frame, next), (end) => this.#onReadEnd(end))
+    pump(read, () => this.#isReadEnded, (frame, next) => this.#onFrame(frame, next), (end) => this.#onReadEnd(end))
   }
 
   /** Answers the open read with a frame. */
@@ -111,10 +113,15 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
     this.#finish()
   }
 
+  #onFrame(frame: unknown, next: () => void): void {
+    this.#hasFrame = true
+    this.#owner.onFrame(frame, next)
+  }
+
   #onReadEnd(end: End): void {
     this.#isReadEnded = true
     if (isGossipError(end) && (end.code === 'ERR_FRAME' || end.code === 'ERR_SIZE')) this.#owner.onBadFrame(end)
-    else this.#owner.onLost(end === true ? null : end)
+    else this.#owner.onLost(end === true ? null : errorOfInputEnd(end, this.#hasFrame))
     this.#finish()
   }
 

@@ -54,6 +54,10 @@ export class Kinds {
    * @throws GossipError `ERR_OPTION` if the store does not have these numbers.
    */
   counter<N>(numbers: Numbers<N>): CounterKind<N> {
+    if (typeof numbers === 'number')
+      throw misuse(
+        `counter takes options after the name, not ${shown(numbers)}: for an expiry, write { expire: ${shown(numbers)} }`
+      )
     const found = this.counters.find((one) =>
       one.numbers === numbers ||
       (one.constructor === CounterKind && one.numbers.hint === numbers?.hint && one.numbers.name === numbers.name)

@@ -5,8 +5,8 @@
  * interrupted. An error in the step aborts upstream and ends downstream. The end is final. A loop
  * replaces recursion, so upstream may answer synchronously.
  */
-import { isGossipError, secondRead, shown } from '../../base/errors.js'
-import { notPullStream } from '../../base/failures.js'
+import { isGossipError, secondRead } from '../../base/errors.js'
+import { wrongSource } from '../../base/failures.js'
 import { ignore, type Abort, type Source, type SourceCallback } from '../../base/pull.js'
 
 /** Returned by `take` when no output is ready. It differs from every real value. */
@@ -28,7 +28,7 @@ export interface Step<In, Out> {
  * @throws GossipError `ERR_OPTION` if `read` is something else, such as a socket of Node.
  */
 export function through<In, Out>(read: Source<In>, step: Step<In, Out>): Source<Out> {
-  if (typeof read !== 'function') throw notPullStream({ given: shown(read) })
+  if (typeof read !== 'function') throw wrongSource(read)
   return new StepRunner(read, step).source
 }
 

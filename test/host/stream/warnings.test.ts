@@ -2,6 +2,7 @@
  * Tests the rule by which failed connections become warnings, for streams, rooms, `replicate` and
  * nodes.
  */
+import published from 'pull-json-doubleline'
 import pull from 'pull-stream'
 import test from 'tape'
 import { createStore, link, type Duplex, type StoreOptions } from '../../../index.js'
@@ -118,6 +119,32 @@ test('quotes the error of a stage that fails, before or after the stream', (t) =
   t.deepEqual(warnings.map((text) => /(Unknown token 28|encode is not a function).*codec/.test(text)), [true, true])
   t.end()
 })
+
+const hello = { v: 1, h: 'peer', i: '1', x: 'nothing' }
+
+/** What a stream reads through another package's decoder, and whether the codec is to blame. */
+const inputs: [what: string, read: (stream: Duplex<unknown, unknown>) => void, isMismatch: boolean][] = [
+  ['a health check ends pull-length-prefixed', (stream) => fail(stream, new Error('stream ended with:0 but wanted:1')), false],
+  ['a cut ends pull-length-prefixed', (stream) => {
+    new FakePeer(stream as never).say(hello).stop(new Error('stream ended with:5 but wanted:80'))
+  }, false],
+  ['pull-length-prefixed reads no frame', (stream) => fail(stream, new Error('stream ended with:80 but wanted:123')), true],
+  ['a cut ends pull-json-doubleline', (stream) => {
+    stream.sink(published.parse()(pull.values([`${JSON.stringify(hello)}\n\n{"a":`])) as never)
+  }, false],
+  ['pull-json-doubleline reads no frame', (stream) => stream.sink(published.parse()(pull.values(['\u0001?'])) as never), true],
+  ['a decoder fails after the hello', (stream) => void new FakePeer(stream as never).say(hello).stop(new Error('too long')), true]
+]
+
+for (const [what, read, isMismatch] of inputs) {
+  test(`${isMismatch ? 'warns' : 'does not warn'} about the codec when ${what}`, (t) => {
+    const [clock, warnings] = [new Clock(), warningsOf(t)]
+    read(storeAt(clock, 'server').createStream())
+    clock.run(100)
+    t.deepEqual(warnings.map((text) => text.includes('same codec')), isMismatch ? [true] : [])
+    t.end()
+  })
+}
 
 test('does not warn when the caller gets the error or aborts, or a visitor drops its connection', (t) => {
   const [clock, warnings] = [new Clock(), warningsOf(t)]

@@ -3,15 +3,20 @@
  */
 import { existsSync } from 'node:fs'
 import { setTimeout as delay } from 'node:timers/promises'
+import pull from 'pull-stream'
 import test, { type Test } from 'tape'
+import type { Store } from '../../../index.js'
 import type { Abort } from '../../../lib/base/pull.js'
 import { pump } from '../../../lib/base/pump.js'
 import type { Connection } from '../../../lib/transport/connection.js'
 import { connectionOf, replicate } from '../../../lib/entries/stream.js'
 import { carries } from '../../support/carrier-check.js'
+import { Clock } from '../../support/clock.js'
 import { lack } from '../../support/lack.js'
 import { deferred, pair, readAll, soon } from '../../support/loopback.js'
+import { storeAt } from '../../support/stores.js'
 import { codeOf } from '../../support/thrown.js'
+import { warningsIn } from '../../support/warnings.js'
 import type * as Stacks from './stacks.mjs'
 
 const folder = new URL('../../../test/system/streams/', import.meta.url)
@@ -36,6 +41,28 @@ for (const codec of ['cbor-x', '@msgpack/msgpack', 'bipf', 'pull-ndjson']) {
       t,
       (...sides) => sides.forEach(({ store, onEnd }, i) => pipeThrough(codec, store.createStream({ onEnd }), ends[i]))
     )
+  })
+
+  test(`blames ${codec} for a peer with another codec, but not for a health check or a cut`, { skip }, async (t) => {
+    const { pipeThrough } = await stacks()
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    /** Lets a store read the chunks and their end, and returns what it has sent. */
+    const exchange = (store: Store, chunks: Buffer[], through = codec): Buffer => {
+      const sent: Buffer[] = []
+      const source = pull.asyncMap((chunk: Buffer, cb) => clock.after(1, () => cb(null, chunk)))(pull.values(chunks))
+      const sink = pull.drain((chunk: Buffer | string) => void sent.push(Buffer.from(chunk)), () => {})
+      pipeThrough(through, store.createStream(), { source, sink } as never)
+      clock.run(100)
+      return Buffer.concat(sent)
+    }
+    const other = codec === 'pull-ndjson' ? 'cbor-x' : 'pull-ndjson'
+    const helloIn = (through: string): Buffer => exchange(storeAt(clock, 'client'), [Buffer.alloc(0)], through)
+    const [hello, server] = [helloIn(codec), storeAt(clock, 'server')]
+    exchange(server, [])
+    for (let length = 0; length < hello.length - 1; length += 1) exchange(server, [hello, hello.subarray(0, length)])
+    t.deepEqual(warnings, [])
+    exchange(server, [helloIn(other)])
+    t.match(warnings.join(), /same codec/)
   })
 }
 

@@ -1,0 +1,22 @@
+/**
+ * Translates how the decoders of other packages report that their connection has ended.
+ *
+ * Several report it with an error, even between two frames. That error would be taken for a wrong
+ * codec, although the peer has only left, or was a health check.
+ */
+import { brokenConnection } from '../../base/failures.js'
+
+/** The errors of pull-length-prefixed and secret-handshake for missing bytes. */
+const cutMessage = /^(stream ended with:|unexpected hangup)/
+
+/**
+ * Returns null for a normal end, `ERR_RESET` for a cut frame, and any other error unchanged.
+ * `hasFrame` says that a frame was decoded before, which shows that the codecs match.
+ */
+export function errorOfInputEnd(error: Error, hasFrame: boolean): Error | null {
+  // pull-length-prefixed wants one more byte, for the length of the next frame.
+  if (error.message === 'stream ended with:0 but wanted:1') return null
+  // pull-json-doubleline and pull-ndjson parse the incomplete rest.
+  const isCut = error.name === 'SyntaxError' || cutMessage.test(error.message)
+  return isCut && hasFrame ? brokenConnection({ why: 'its data ended too early', cause: error }) : error
+}
