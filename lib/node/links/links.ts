@@ -179,16 +179,18 @@ export class Links {
       case 'disconnected':
         node.emit('disconnect', action.host, action.error)
         return this.reportLost(action.host)
-      case 'backoff': {
-        const { hostOrUri, waitMs, failures, error } = action
-        if (error !== null || hostOrUri.includes('://')) this.#failures.set(hostOrUri, error)
-        return this.#isClosed ? undefined : node.emit('backoff', hostOrUri, { waitMs, failures, error })
-      }
+      case 'backoff':
+        return this.#backOff(action)
       case 'drain':
         return node.emit('drain', action.host)
       case 'reportLost':
         return this.reportLost(action.host)
     }
+  }
+
+  #backOff({ hostOrUri, waitMs, failures, error }: Extract<Action, { type: 'backoff' }>): void {
+    if (error !== null || hostOrUri.includes('://')) this.#failures.set(hostOrUri, error)
+    if (!this.#isClosed) this.node.emit('backoff', hostOrUri, { waitMs, failures, error })
   }
 
   #connected({ host, link, how }: Extract<Action, { type: 'connected' }>): void {

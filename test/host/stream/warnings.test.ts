@@ -130,9 +130,9 @@ const inputs: [what: string, read: (stream: Duplex<unknown, unknown>) => void, i
   }, false],
   ['pull-length-prefixed reads no frame', (stream) => fail(stream, new Error('stream ended with:80 but wanted:123')), true],
   ['a cut ends pull-json-doubleline', (stream) => {
-    stream.sink(published.parse()(pull.values([`${JSON.stringify(hello)}\n\n{"a":`])) as never)
+    stream.sink(published.parse()(pull.values([`${JSON.stringify(hello)}\n\n{"a":`])))
   }, false],
-  ['pull-json-doubleline reads no frame', (stream) => stream.sink(published.parse()(pull.values(['\u0001?'])) as never), true],
+  ['pull-json-doubleline reads no frame', (stream) => stream.sink(published.parse()(pull.values(['\u0001?']))), true],
   ['a decoder fails after the hello', (stream) => void new FakePeer(stream as never).say(hello).stop(new Error('too long')), true]
 ]
 

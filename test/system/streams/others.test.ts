@@ -51,7 +51,7 @@ for (const codec of ['cbor-x', '@msgpack/msgpack', 'bipf', 'pull-ndjson']) {
       const sent: Buffer[] = []
       const source = pull.asyncMap((chunk: Buffer, cb) => clock.after(1, () => cb(null, chunk)))(pull.values(chunks))
       const sink = pull.drain((chunk: Buffer | string) => void sent.push(Buffer.from(chunk)), () => {})
-      pipeThrough(through, store.createStream(), { source, sink } as never)
+      pipeThrough(through, store.createStream(), { source, sink })
       clock.run(100)
       return Buffer.concat(sent)
     }
