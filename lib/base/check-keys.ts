@@ -5,6 +5,12 @@ import { misuse, shown } from './errors.js'
 import { isObject } from './json.js'
 import { didYouMean } from './typos.js'
 
+/** The calls that have the options which users most often pass to another call. */
+const ownersOfOptions: readonly [keys: string[], owner: string][] = [
+  [['listen', 'connect', 'mesh'], "createNode of 'pull-gossip/node'"],
+  [['ttlMs'], "expiringCounter and expiringRegister of 'pull-gossip/kinds'"]
+]
+
 /** Refuses unknown option names. A misspelt option would otherwise be ignored silently. */
 export function checkKeys(given: unknown, known: readonly string[], callee: string): void {
   if (!isObject(given)) {
@@ -14,7 +20,9 @@ export function checkKeys(given: unknown, known: readonly string[], callee: stri
     throw misuse(`${callee} takes an object of options, not ${shown(given)}: ${advice}`)
   }
   for (const key of Object.keys(given)) {
-    if (!known.includes(key))
-      throw misuse(`${callee} has no option ${shown(key)}${didYouMean(key, known)}; it has ${known.join(', ')}`)
+    if (known.includes(key)) continue
+    const owner = ownersOfOptions.find(([keys]) => keys.includes(key))?.[1]
+    const hint = owner === undefined ? didYouMean(key, known) : ` (that is an option of ${owner})`
+    throw misuse(`${callee} has no option ${shown(key)}${hint}; it has ${known.join(', ')}`)
   }
 }

@@ -67,6 +67,16 @@ test('suggests an option or a limit when a call gets a misspelt one', (t) => {
   t.end()
 })
 
+test('names the right call when an option belongs to another one', (t) => {
+  const store = createStore({ host: 'alpha' })
+  t.throws(() => createStore({ host: 'a', listen: 'tcp://127.0.0.1:0' } as never), /"listen".*createNode/)
+  t.throws(() => createStore({ host: 'a', connect: 'tcp://127.0.0.1:1' } as never), /"connect".*createNode/)
+  t.throws(() => store.counter('n', { ttlMs: 5 } as never), /"ttlMs".*expiringCounter/)
+  t.throws(() => store.counter('n').increment(1, { ttlMs: 5 } as never), /"ttlMs".*expiringCounter/)
+  t.throws(() => store.register('r', { ttlMs: 5 } as never), /"ttlMs".*expiringRegister/)
+  t.end()
+})
+
 test('warns once, and suggests an event, when a listener is added for a misspelt one', async (t) => {
   const warnings = warningsOf(t)
   const node = createNode({ host: 'alpha' })
