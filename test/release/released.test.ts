@@ -23,7 +23,8 @@ const leastVersions: Record<string, Version> = {
   'groups.mjs': '0.6.0',
   'records.mjs': '0.7.0',
   'follows.mjs': '0.8.0',
-  'signed-records.mjs': '0.9.0'
+  'signed-records.mjs': '0.9.0',
+  'catching-up.mjs': '0.10.0'
 }
 const allNames = readdirSync(new URL('./', import.meta.url)).filter((one) => one.endsWith('.mjs') && one !== 'packaging.mjs')
   .sort()

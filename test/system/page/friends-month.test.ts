@@ -1,5 +1,5 @@
 /**
- * Plays a month of a club with example/friends, and the upgrades of clubs of 0.8.0 and 0.9.0, in a headless Chromium.
+ * Plays a month of a club with example/friends, and the upgrades of clubs of 0.8.0 to 0.10.0, in a headless Chromium.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
@@ -318,4 +318,42 @@ test('keeps the members, photos and account files of a club of 0.9.0', { skip: s
     await showsPhotos(page, 1)
     t.equal(await identityOf(page), identity)
   }
+})
+
+const tenth = openRelease('0.10.0')
+
+test('keeps the joining dates, removals and unsent photos of a club of 0.10.0', { skip: skip || lack(tenth.why) }, async (t) => {
+  if (tenth.project === null) return
+  const data = `${scratch}/tenth`
+  const old = await startExample(t, 'friends', ['--club', '0', '--data', data], { project: tenth.project, commit: '1008c8bd' })
+  const [ann, bob] = [await join(t, old.url, 'Ann'), await join(t, old.url, 'Bob')]
+  const identity = await identityOf(ann)
+  await post(ann, 'With a photo', await landscape(ann, 200))
+  await says(ann, 'Up to date')
+  const account = await saveAccount(ann)
+  await operate(old.folder, 'remove', 'Bob', '--data', data)
+  const link = (await operate(old.folder, 'invitation', '--data', data)).trim()
+  const members = await operate(old.folder, 'members', '--long', '--data', data)
+  const undecided = await visit(t, link)
+  await says(undecided, 'New here')
+  await old.stop()
+  await post(ann, 'Unsent', await landscape(ann, 90))
+  const comeBack = await Promise.all([ann, bob, undecided].map(leave))
+
+  const pub = await startExample(t, 'friends', ['--club', new URL(old.url).port, '--data', data])
+  t.equal(pub.url, link, 'the replaced invitation lasts')
+  t.equal(photosIn(data).length, 1)
+  for (const open of comeBack) await open()
+  await says(bob, 'You were removed')
+  await says(undecided, 'New here')
+  const laptop = await visit(t, pub.url)
+  await says(laptop, 'New here')
+  await openFile(laptop, account)
+  for (const page of [ann, laptop]) {
+    await shows(page, 'Ann Unsent ♥ 0', 'Ann With a photo ♥ 0')
+    await showsPhotos(page, 2)
+    t.equal(await identityOf(page), identity)
+  }
+  t.match(members, /^@\S+ 20\S+Z member +Ann\n$/)
+  t.equal(await operate(pub.folder, 'members', '--long', '--data', data), members)
 })
