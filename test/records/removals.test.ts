@@ -7,6 +7,7 @@ import { records, type StandardSchema, type UpdateOptions } from '../../lib/entr
 import { Clock } from '../support/clock.js'
 import { storeAt } from '../support/stores.js'
 import { refuses } from '../support/thrown.js'
+import { warningsIn } from '../support/warnings.js'
 import { cellsOf } from './lists.js'
 
 type Fields = Record<string, unknown>
@@ -14,7 +15,7 @@ type Schema = StandardSchema<unknown, object>
 
 /** Stores a row as another version of the app would. `update` returns the stored row and the warnings. */
 function start(t: Test, row: Fields, schema: Schema) {
-  const warnings = t.capture(process as never, 'emitWarning')
+  const warnings = warningsIn(t)
   const store = storeAt(new Clock(), 'ann')
   const raw = records<Fields>(store, 'row/')
   const list = records(store, 'row/', schema as StandardSchema<Fields>)
@@ -22,7 +23,7 @@ function start(t: Test, row: Fields, schema: Schema) {
   const update = (changes: Fields, options?: UpdateOptions): [Fields, string] => {
     list.update(id, changes, options)
     const { id: _, ...stored } = raw.get(id) as Fields
-    return [stored, warnings().map(({ args }) => String(args[0])).join()]
+    return [stored, warnings.splice(0).join()]
   }
   return { store, list, id, update }
 }

@@ -12,13 +12,14 @@ import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'
 import { refuses } from '../support/thrown.js'
+import { warningsIn } from '../support/warnings.js'
 import { cellsOf, titles } from './lists.js'
 
 function start(t: Test) {
   const clock = new Clock()
   const store = storeAt(clock, 'ann')
-  const captured = t.capture(process as never, 'emitWarning')
-  const warnings = (): string[] => captured().map(({ args }) => String(args[0]))
+  const captured = warningsIn(t)
+  const warnings = (): string[] => captured.splice(0)
   return { clock, store, warnings, list: records<Record<string, unknown>>(store, 'row/') }
 }
 
