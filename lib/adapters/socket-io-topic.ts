@@ -8,7 +8,7 @@
 import type { Core } from '../host/core/core.js'
 import { TopicChannel } from '../host/bus/topic-channel.js'
 import { GossipError } from '../base/errors.js'
-import { argsOf } from '../protocol/kinds/event.js'
+import { argsOf, topicOf } from '../protocol/kinds/event.js'
 import type { Gap } from '../protocol/events/topic-readers.js'
 import type { Author } from '../protocol/log/author.js'
 import { serverPrefix } from '../protocol/log/server-names.js'
@@ -51,7 +51,10 @@ export class Topics {
       const missed = `${to - from + 1} events of Socket.IO at "${host}" were dropped before they arrived`
       node.warn(new GossipError('ERR_LOST', `${missed}; the clients of this host miss these messages.`))
     })
-    this.#signals = this.#open(`${name}#signals`, Math.min(bufferMax, signalsMax), () => {})
+    const signals = `${name}#signals`
+    this.#signals = this.#open(signals, Math.min(bufferMax, signalsMax), () => {})
+    // The last server of a cluster has nobody to say goodbye to, which is no loss.
+    node.core.attach({ close: () => node.core.gracefulClose?.overlook((change) => topicOf(change.name.text) === signals) })
   }
 
   close(): void {

@@ -8,6 +8,7 @@ import { createAdapter } from '../../lib/entries/socket.io.js'
 import { memory, type GossipNode } from '../../lib/entries/node.js'
 import { deadlineMs } from '../support/deadline.js'
 import { listening, memberOf, until } from '../support/nodes.js'
+import { warningsIn } from '../support/warnings.js'
 
 /** A server with one namespace and one socket. The socket has the host's name as its id. */
 class Server {
@@ -112,4 +113,16 @@ test('stops waiting for a server when it closes without an answer', async (t) =>
   c.onEmit = () => void c.adapter.close()
   t.deepEqual(await a.ask(), [null, ['b']])
   t.equal(await a.adapter.serverCount(), 2)
+})
+
+test('warns only of a lost broadcast, and not of heartbeats, when all servers close in turn', async (t) => {
+  const warnings = warningsIn(t)
+  const [a, b, c] = await servers(t)
+  await Promise.all([b, c].map(({ node }) => node.store.settled()))
+  await a.node.close()
+  await b.node.close()
+  t.deepEqual(warnings, [])
+  c.adapter.broadcast({ type: 2, data: ['lost'] }, { rooms: new Set() })
+  await c.node.close()
+  t.match(warnings.join(), /"c".*may be lost/)
 })

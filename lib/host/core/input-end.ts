@@ -6,8 +6,8 @@
  */
 import { brokenConnection } from '../../base/failures.js'
 
-/** The errors of pull-length-prefixed and secret-handshake for missing bytes. */
-const cutMessage = /^(stream ended with:|unexpected hangup)/
+/** The errors of pull-length-prefixed, secret-handshake and muxrpc for missing bytes. */
+const cutMessage = /^(stream ended with:|unexpected hangup|unexpected end of parent stream)/
 
 /**
  * Returns null for a normal end, `ERR_RESET` for a cut frame, and any other error unchanged.

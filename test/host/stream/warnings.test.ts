@@ -128,6 +128,9 @@ const inputs: [what: string, read: (stream: Duplex<unknown, unknown>) => void, i
   ['a cut ends pull-length-prefixed', (stream) => {
     new FakePeer(stream as never).say(hello).stop(new Error('stream ended with:5 but wanted:80'))
   }, false],
+  ['a cut ends muxrpc', (stream) => {
+    new FakePeer(stream as never).say(hello).stop(new Error('unexpected end of parent stream'))
+  }, false],
   ['pull-length-prefixed reads no frame', (stream) => fail(stream, new Error('stream ended with:80 but wanted:123')), true],
   ['a cut ends pull-json-doubleline', (stream) => {
     stream.sink(published.parse()(pull.values([`${JSON.stringify(hello)}\n\n{"a":`])))
