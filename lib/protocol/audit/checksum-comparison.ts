@@ -32,7 +32,7 @@ export class ChecksumComparison {
   /** The start of the current period in which nothing changed and no equal checksum arrived. */
   #unprovenAt = -Infinity
   /** The timestamp of the last ping that was answered without an equal checksum. */
-  private missedAt = 0
+  private missedAt = -Infinity
   /** The last checksum that the peer sent. */
   private theirs: RootChecksum | null = null
   /**

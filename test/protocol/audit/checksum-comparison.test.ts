@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Message } from '../../sim/link.js'
-import { met } from '../../sim/world.js'
+import { hello, met, World } from '../../sim/world.js'
 
 const pingMs = 500
 
@@ -29,5 +29,16 @@ test('a peer is in doubt when it answers pings without a checksum for a while', 
 
 test('a peer is not in doubt when it answers after a silence, because changes may follow that ping', (t) => {
   t.deepEqual(doubtsAfter([500, 500, 1_700, 500]), [null, null, null, null])
+  t.end()
+})
+
+test('a peer is not in doubt when its first answer has no checksum, and the clock has just begun', (t) => {
+  const world = new World({ startAt: 0 })
+  const probe = world.probe(world.host('b')).say(hello('a', 'other', { f: ['g'] }), { a: {}, y: true })
+  probe.hear()
+  world.run(5_000)
+  const [echo] = probe.hear().find((message) => 't' in message)?.['t'] as number[]
+  probe.say({ t: [world.now, echo, 0] })
+  t.equal(probe.session.audit.doubt, null)
   t.end()
 })
