@@ -3,6 +3,7 @@
  */
 import { deepEqual, equal } from 'node:assert'
 import type { Frame, Source } from '../../index.js'
+import { limits } from '../../lib/base/limits.js'
 import { summaryAuthorsMin } from '../../lib/protocol/signed/summaries.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'
@@ -26,13 +27,14 @@ export function equalHosts(clock: Clock, options: HostOptions = {}, lives?: numb
   return hosts
 }
 
-/** Connects two hosts. Each frame takes 10 ms. Returns a function that cuts the link. */
-function linkSlowly(clock: Clock, a: Host, b: Host): () => void {
+/** Connects two hosts. Each frame takes 10 ms, and is added to `frames`. Returns a function that cuts the link. */
+function linkSlowly(clock: Clock, a: Host, b: Host, frames: Frame[] = [], edit = (frame: Frame): unknown => frame): () => void {
   const [left, right] = [a.createStream({ host: b.host }), b.createStream({ host: a.host })]
   const carry = (source: Source<Frame>, to: FakePeer): void =>
     source(null, (end, frame) => {
       if (end) return
-      clock.after(10, () => to.say(frame))
+      frames.push(frame as Frame)
+      clock.after(10, () => to.say(edit(frame as Frame)))
       carry(source, to)
     })
   carry(left.source, new FakePeer(right, { deaf: true }))
@@ -97,6 +99,22 @@ export const summaryStories = {
     const hosts = equalHosts(clock)
     hosts.forEach((host, i) => give(clock, host, [seal(ann, `${ann.id}/a~1`, 'counter', [{ seq: 1, name: 'n', body: 1 + i }])]))
     meet(clock, ...hosts, 25_000)
+    deepEqual(hosts.map((host) => host.counter('n').value), [2, 2])
+  },
+  'sends no digests when a new change takes a while to arrive'(): void {
+    const clock = new Clock()
+    const [phone, pub] = equalHosts(clock)
+    const frames: Frame[] = []
+    linkSlowly(clock, phone, count(pub, 1), frames)
+    clock.run(30_000)
+    deepEqual([phone.counter('n').value, frames.filter((frame) => 'digests' in frame)], [1, []])
+  },
+  'finds two changes under one seq when the peer never claims'(): void {
+    const clock = new Clock()
+    const hosts = equalHosts(clock)
+    hosts.forEach((host, i) => give(clock, host, [seal(ann, `${ann.id}/a~1`, 'counter', [{ seq: 1, name: 'n', body: 1 + i }])]))
+    linkSlowly(clock, ...hosts, [], (frame) => ('a' in frame ? { a: frame.a, u: frame.u } : frame))
+    clock.run(limits.timeoutMs + 25_000)
     deepEqual(hosts.map((host) => host.counter('n').value), [2, 2])
   },
   'acknowledges no change by a summary when the journal lacks it'(): void {
