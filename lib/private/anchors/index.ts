@@ -13,6 +13,7 @@ export const memberRules: Cautions = {
   resendsUnconfirmed: false,
   movesCopiedWrites: false,
   sendsOwnLast: true,
+  offersParts: false,
   nameRules: (replica) => new MemberNames(replica)
 }
 
