@@ -3,6 +3,7 @@
  *
  * A wait that has ended leaves no timer and no listener behind.
  */
+import { warnBeforeExit } from './before-exit.js'
 import type { Time } from './time.js'
 
 export type WaitOptions<Result> = {
@@ -14,6 +15,10 @@ export type WaitOptions<Result> = {
   signal?: AbortSignal | undefined
   /** Checks the condition at this interval too. Default: only in `review`. */
   pollMs?: number | undefined
+  /** Names the call and says why it waits, for a warning if the process exits meanwhile. */
+  explain?: (() => string) | undefined
+  /** Called in the turn in which the wait ends. */
+  onEnd?: (() => void) | undefined
 }
 
 type Wait = { check(): void; reject(reason: unknown): void }
@@ -38,19 +43,22 @@ export class Waiters {
    * ran.
    */
   waitUntil<Result>(condition: () => Result | false, options: WaitOptions<Result>): Promise<Result> {
-    const { timeoutMs, onTimeout, signal, pollMs } = options
+    const { timeoutMs, onTimeout, signal, pollMs, explain, onEnd } = options
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted()
       let isRunning = false
       let settle: (() => void) | undefined
       let cancelTimeout: (() => void) | undefined
       let cancelPoll: (() => void) | undefined
+      let cancelWarning: (() => void) | undefined
       const finish = (): void => {
         if (isRunning || settle === undefined) return
         this.#waits.delete(wait)
         cancelTimeout?.()
         cancelPoll?.()
+        cancelWarning?.()
         cancelAbort()
+        onEnd?.()
         settle()
       }
       const run = (step: () => Result | false, isLast = false): void => {
@@ -83,6 +91,7 @@ export class Waiters {
       wait.check()
       if (!this.#waits.has(wait)) return
       if (timeoutMs !== undefined) cancelTimeout = this.time.after(timeoutMs, () => run(onTimeout, true))
+      else if (explain !== undefined) cancelWarning = warnBeforeExit(this.time, explain)
       if (pollMs !== undefined) poll(pollMs)
     })
   }

@@ -211,6 +211,7 @@ export class RoomsConnection {
 
   private onFailure(failures: number, error: Error | null): void {
     this.reviewSoon()
+    if (error !== null) this.rooms.streams.noteFailure(error, null)
     this.rooms.streams.reviewPeers()
     if (this.published.hasSubscribers || this.waiters.size > 0) return
     const subject = `the rooms of "${this.rooms.host}" cannot connect to ${this.redial.uri}`

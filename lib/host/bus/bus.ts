@@ -187,6 +187,8 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
     return this.core.peers()
   }
 
+  /** Like `createStream({ ...options, id })`. */
+  createStream(id: string, options: Omit<StreamOptions, 'id'> | undefined): Duplex<Frame, unknown>
   /**
    * Returns a duplex pull-stream that exchanges events with one peer. Pipe it in both directions,
    * through any codec and connection.
@@ -197,8 +199,9 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
    * @throws GossipError `ERR_PEERS` if too many streams are open, `ERR_OPTION` for an invalid
    * option, or `ERR_CLOSED`.
    */
-  createStream(options: StreamOptions | string = {}): Duplex<Frame, unknown> {
-    return this.core.createStream(options)
+  createStream(options?: StreamOptions | string): Duplex<Frame, unknown>
+  createStream(first: StreamOptions | string = {}, second?: StreamOptions): Duplex<Frame, unknown> {
+    return this.core.createStream(first as string, second)
   }
 
   /**

@@ -2,9 +2,13 @@
  * Passes what a replica and its sessions report on to the core's readers, events and pending waits.
  */
 import type { GossipListener } from '../../protocol/sync/listener.js'
+import type { Session } from '../../protocol/sync/session.js'
 import type { Core } from './core.js'
 
 export function observerOf(core: Core): GossipListener {
+  const reviewAcks = ({ peer }: Session): void => {
+    if (peer !== null) core.ackWaiter?.review(peer.host)
+  }
   return {
     change: (change) => {
       for (const reader of core.readers) reader.change?.(change)
@@ -15,35 +19,45 @@ export function observerOf(core: Core): GossipListener {
     life: (lives) => core.notify('life', lives),
     connect: (session) => {
       const { host } = session.peer as { host: string }
-      if (session.options.expected) core.expectByLabel(host)
+      const { expected, id, host: named } = session.options
+      core.lastFailure.connected(session)
+      core.readiness?.connected(session)
+      if (expected) core.expectByLabel(host, named === null ? id : null)
       else if (core.coherence.named.has(host)) core.expectPeer(host)
+      else core.ackWaiter?.review(host)
       if (!session.isHidden) core.notify('connect', core.peer(session))
       core.gracefulClose?.review()
     },
     sync: (session) => {
-      core.ackWaiter?.review()
+      reviewAcks(session)
       if (!session.isHidden) core.notify('sync', core.peer(session))
     },
     disconnect: (session, error) => {
       const host = session.peer?.host
       if (host !== undefined && session.left) core.coherence.leave(host, core.replica.sessions)
-      core.reviewPeers(session)
+      if (error !== null) core.lastFailure.note(error, session.options.id)
+      const { newest } = core.replica.sessions
+      core.membership?.detach(session)
+      if (host !== undefined) core.reviewPeers(host, session.peer)
       core.gracefulClose?.review()
       if (host !== undefined && !session.isHidden) core.notify('disconnect', core.peer(session), error)
       if (host === undefined && error !== null) core.notify('error', error)
       core.streams.ended(session, error)
-      core.readiness?.ended(session, error)
+      core.readiness?.ended(session, error, newest)
     },
     refused: (session, code, count, by) => core.notify('refused', { peer: core.peer(session), code, count, by }),
     obstacle: (session) => core.notify('obstacle', core.peer(session)),
     differ: (session, count) => core.notify('differs', { peer: core.peer(session), count }),
     impostor: (session, author, seq) => core.notify('impostor', { author, seq, peer: core.peer(session) }),
     acknowledge: (session) => {
-      core.ackWaiter?.review()
+      reviewAcks(session)
       for (const reader of core.readers) reader.acknowledge?.(session)
       core.gracefulClose?.review()
     },
-    review: () => core.reviewPeers(),
+    heard: reviewAcks,
+    review: ({ peer }) => {
+      if (peer !== null) core.reviewPeers(peer.host)
+    },
     fault: (error) => core.reportError(error)
   }
 }

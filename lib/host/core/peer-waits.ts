@@ -1,49 +1,106 @@
 /**
  * Holds the pending calls of `settled` or of `ready`, and warns if one without a timeout is stuck.
+ *
+ * Each call keeps what it still lacks. An event about one peer updates that peer's entry, and visits
+ * no other peer. The text that explains a wait visits all peers, so it is built only when it is due.
  */
 import type { Time } from '../../base/time.js'
-import { Waiters, type WaitOptions } from '../../base/wait.js'
+import { Waiters } from '../../base/wait.js'
 import { warn } from '../../base/warn.js'
 
 /** A wait is reported once it has been stuck for this long. A peer that restarts is usually back sooner. */
 const stuckMs = 10_000
 
-type PeerWaitOptions<Result> = Pick<WaitOptions<Result>, 'timeoutMs' | 'onTimeout'> & {
-  /** Returns why the wait may never end; null while it may only be slow. */
-  whyStuck: () => string | null
+/** One pending call. */
+export interface PeerWait<Result> {
+  /** Returns the result, or false while something is lacking. Throws to reject the call. */
+  check(): Result | false
+  /** Says what is lacking, and why. */
+  explain(): string
+  /** Whether the wait may never end. False while it may only be slow. */
+  isStuck(): boolean
+  timeoutError(timeoutMs: number): Error
 }
 
-export class PeerWaits {
-  readonly waiters: Waiters
+export class PeerWaits<Wait extends PeerWait<unknown>> {
+  readonly #waiters: Waiters
+  /** The pending calls, each with whether it was stuck at the last look. Null if it has a timeout. */
+  readonly #pending = new Map<Wait, boolean | null>()
+  #cancelLook: (() => void) | null = null
   /** Peers can cause a stuck wait at will, so only the first is reported. */
   #hasWarned = false
 
-  /**
-   * `call` names the call in the warning. With `isIdle`, the process may exit before the warning
-   * is due.
-   */
-  constructor(private readonly time: Time, private readonly call: string, private readonly isIdle: boolean) {
-    this.waiters = new Waiters(time)
+  /** `call` names the call in warnings. */
+  constructor(private readonly time: Time, private readonly call: string) {
+    this.#waiters = new Waiters(time)
   }
 
-  /** Like `Waiters.waitUntil`. */
-  until<Result>(condition: () => Result | false, { timeoutMs, onTimeout, whyStuck }: PeerWaitOptions<Result>): Promise<Result> {
-    let cancel: (() => void) | null = null
-    const report = (): void => {
-      cancel = null
-      const why = this.#hasWarned ? null : whyStuck()
-      if (why === null) return
-      this.#hasWarned = true
-      warn(`${this.call} is still waiting. ${why} Pass \`timeoutMs\` to get an error instead of waiting.`)
+  get size(): number {
+    return this.#pending.size
+  }
+
+  has(wait: Wait): boolean {
+    return this.#pending.has(wait)
+  }
+
+  /** Resolves with the first result of `wait.check`. */
+  until<Result>(wait: Wait & PeerWait<Result>, timeoutMs: number | undefined): Promise<Result> {
+    this.#pending.set(wait, null)
+    const result = this.#waiters.waitUntil<Result>(() => wait.check() as Result | false, {
+      timeoutMs,
+      onTimeout: () => {
+        throw wait.timeoutError(timeoutMs as number)
+      },
+      explain: () => this.#textOf(wait),
+      onEnd: () => this.#remove(wait)
+    })
+    if (this.has(wait) && timeoutMs === undefined && !this.#hasWarned) {
+      // A look that is already planned comes too early to be this call's second.
+      this.#pending.set(wait, this.#cancelLook === null && wait.isStuck())
+      this.#lookLater()
     }
-    const wait = this.waiters.waitUntil(() => {
-      const result = condition()
-      if (result !== false || timeoutMs !== undefined || cancel !== null || this.#hasWarned) return result
-      if (whyStuck() !== null) cancel = this.time.after(stuckMs, report, this.isIdle)
-      return false
-    }, { timeoutMs, onTimeout })
-    const stop = (): void => cancel?.()
-    wait.then(stop, stop)
-    return wait
+    return result
+  }
+
+  /** Passes an event to each pending call, and ends those that lack nothing more. */
+  review(update?: (wait: Wait) => void): void {
+    if (this.size === 0) return
+    if (update !== undefined) { for (const wait of this.#pending.keys()) update(wait) }
+    this.#waiters.review()
+    this.#lookLater()
+  }
+
+  rejectAll(error: Error): void {
+    this.#waiters.rejectAll(error)
+  }
+
+  #remove(wait: Wait): void {
+    this.#pending.delete(wait)
+    if (this.size > 0) return
+    this.#cancelLook?.()
+    this.#cancelLook = null
+  }
+
+  #lookLater(): void {
+    if (this.size > 0 && !this.#hasWarned) this.#cancelLook ??= this.time.after(stuckMs, () => this.#look(), true)
+  }
+
+  /** Warns of a call that is stuck at two looks in a row. */
+  #look(): void {
+    this.#cancelLook = null
+    for (const [wait, wasStuck] of this.#pending) {
+      if (wasStuck === null) continue
+      const isStuck = wait.isStuck()
+      if (isStuck && wasStuck) {
+        this.#hasWarned = true
+        return warn(this.#textOf(wait))
+      }
+      this.#pending.set(wait, isStuck)
+      if (isStuck) this.#lookLater()
+    }
+  }
+
+  #textOf(wait: Wait): string {
+    return `${this.call} is still waiting. ${wait.explain()} Pass \`timeoutMs\` to get an error instead of waiting.`
   }
 }

@@ -3,17 +3,21 @@
  *
  * A wait ends when all of this holds:
  *
- * 1. No expected host is in doubt (`Core.isInSync`). That is what a node's `ready` waits for.
- * 2. Each stream that the user had created before the call has been in sync. Until its hello, such a
- *    stream has no host that could be expected.
- * 3. At least one peer has been in sync, because the user's stream may not exist yet, or any more.
+ * 1. This host has caught up with every expected host (`Core.isInSync`). A node's `ready` waits for that.
+ * 2. It has caught up with the peer of each stream that the user had created before the call.
+ * 3. It has caught up with at least one peer, because the user's stream may not exist yet, or any more.
+ *
+ * A host may have several streams, and the line of an old one may have died unnoticed. So while a
+ * call waits for a stream, the older streams to the same host must catch up again. After that, any
+ * stream to that host that has caught up is proof enough.
  */
-import { GossipError, shown } from '../../base/errors.js'
+import { GossipError, reasonIn, shown } from '../../base/errors.js'
 import { explained } from '../../base/failure-warnings.js'
 import type { Session } from '../../protocol/sync/session.js'
-import { doubtOf } from './coherence.js'
+import { doubtOf, isCaughtUp } from './coherence.js'
 import type { Core } from './core.js'
-import { PeerWaits } from './peer-waits.js'
+import { failureText } from './last-failure.js'
+import { PeerWaits, type PeerWait } from './peer-waits.js'
 import { absenceOf, lagOf, silenceOf, textOf, type Holdup } from './why-waiting.js'
 
 /** The options of `ready`. */
@@ -23,129 +27,146 @@ export type ReadyOptions = {
 }
 
 export class Readiness {
-  readonly #waits: PeerWaits
-  /** Why a session has ended. It is entered a turn late, so that another stream can take its place. */
-  readonly #ends = new WeakMap<Session, Error>()
-  /** The error of the last session that failed during a wait. */
-  #lastFailure: Error | undefined
+  readonly #waits: PeerWaits<ReadyWait>
 
   constructor(private readonly core: Core) {
-    // A script that has no stream left would otherwise exit without a word.
-    this.#waits = new PeerWaits(core.time, `ready() of ${shown(core.host)}`, false)
+    this.#waits = new PeerWaits(core.time, `ready() of ${shown(core.host)}`)
   }
 
   /** `checkOpen` throws once the caller's store is closed. */
   async wait(timeoutMs: number | undefined, checkOpen: () => void): Promise<void> {
-    const { core } = this
-    const streams = new AwaitedStreams(core, this.#ends)
-    const why = (): string =>
-      textOf([...streams.holdups(), ...doubtsOf(core)]) || 'No peer is connected. Create a stream, and pipe it, before you wait.'
-    const onTimeout = (): never => {
-      const cause = this.#lastFailure
-      const failure = cause === undefined ? '' : ` A stream has failed with ${cause.message}`
-      throw new GossipError('ERR_TIMEOUT', `${shown(core.host)} was not ready within ${timeoutMs} ms. ${why()}${failure}`, {
-        cause
-      })
-    }
-    if (this.#waits.waiters.size === 0) this.#lastFailure = undefined
-    await this.#waits.until(() => {
-      checkOpen()
-      return streams.review() && core.isInSync
-    }, { timeoutMs, onTimeout, whyStuck: () => (isCatchingUp(core) ? null : why()) })
+    doubtOlderStreams(this.core.replica.sessions)
+    await this.#waits.until(new ReadyWait(this.core, checkOpen), timeoutMs)
   }
 
-  /** Checks the waits again, after a session or the expected hosts have changed. */
-  review(): void {
-    this.#waits.waiters.review()
+  /** Checks the waits again, after something has changed about a host. */
+  review(host: string | null = null): void {
+    this.#waits.review((wait) => host !== null && wait.update(host))
   }
 
   rejectAll(error: Error): void {
-    this.#waits.waiters.rejectAll(error)
+    this.#waits.rejectAll(error)
   }
 
-  /** Notes that a session has ended. `error` is null if it was closed, or its connection just ended. */
-  ended(session: Session, error: Error | null): void {
-    if (this.#waits.waiters.size === 0) return
-    this.#lastFailure = error ?? this.#lastFailure
-    this.core.time.soon(() => {
-      const problem = `The connection ended before ${shown(this.core.host)} had caught up. Connect again with a new stream. ` +
-        'If this repeats, see the log of the other end, which may be closed or have too many peers.'
-      this.#ends.set(session, error === null ? new GossipError('ERR_RESET', problem) : explained(error))
-      this.review()
-    })
+  /** Call when a session's peer has identified itself, before `review`. */
+  connected(session: Session): void {
+    if (this.#waits.size > 0) doubtOlderStreams([session])
+  }
+
+  /** Call when a session has ended. `newest` was the number of the newest session at that moment. */
+  ended(session: Session, error: Error | null, newest: number): void {
+    if (this.#waits.size === 0) return
+    // The user has the rest of this turn to connect again.
+    this.core.time.soon(() => this.#waits.review((wait) => wait.passOn(session, error, newest)))
   }
 }
 
-/** Tracks the conditions 2 and 3 of one wait. */
-class AwaitedStreams {
-  /** The sessions that have not been in sync since the call. */
-  readonly #left: Set<Session>
-  readonly #atCall: ReadonlySet<Session>
+/** One call of `ready`. */
+class ReadyWait implements PeerWait<true> {
+  /** The streams of condition 2 that are still lacking. */
+  readonly #streams = new Set<Session>()
   #hasMetPeer = false
+  /** Set once a lacking stream has ended without a successor. */
+  #rejection: Error | null = null
+  readonly #lastFailure: () => Error | undefined
 
-  constructor(private readonly core: Core, private readonly ends: WeakMap<Session, Error>) {
-    this.#atCall = new Set([...core.replica.sessions].filter(({ options }) => options.isAwaited === true))
-    this.#left = new Set(this.#atCall)
+  constructor(private readonly core: Core, private readonly checkOpen: () => void) {
+    const { sessions } = core.replica
+    this.#lastFailure = core.lastFailure.watch()
+    for (const session of sessions) if (session.options.isAwaited === true) this.#streams.add(session)
+    for (const host of core.coherence.hosts(sessions)) this.update(host)
+  }
+
+  /** Crosses off the streams to a host, if this host has caught up with it. */
+  update(host: string): void {
+    const open = this.core.replica.sessions.with(host)
+    const now = this.core.time.now()
+    // After a pause of this process, no session has noticed a silence yet.
+    for (const proof of open.filter((one) => one.options.isLocal !== true && isCaughtUp(one) && now < one.heartbeat.silentAt)) {
+      this.#hasMetPeer = true
+      for (const session of open) if (canStandFor(proof, session)) this.#streams.delete(session)
+    }
   }
 
   /**
-   * Returns whether both conditions hold.
-   *
-   * @throws the error of a stream that has ended too early.
+   * Passes the entry of an ended stream to the expected host that it led to, or else to a successor:
+   * a stream to the same host, a later one with the same id, or one that was created after the end.
    */
-  review(): boolean {
-    const hosts = hostsInSync(this.core)
-    this.#hasMetPeer ||= hosts.size > 0
-    for (const session of this.#left) {
-      const error = this.ends.get(session)
-      if (session.peer !== null && hosts.has(session.peer.host)) this.#left.delete(session)
-      else if (error !== undefined) this.#replace(session, error)
-    }
-    return this.#hasMetPeer && this.#left.size === 0
-  }
-
-  holdups(): Holdup[] {
-    const isShown = (session: Session): boolean => (this.#hasMetPeer ? this.#left.has(session) : session.options.isLocal !== true)
-    return [...this.core.replica.sessions].filter(isShown).map(lagOf)
-  }
-
-  /** Leaves an ended stream to the expected hosts, which are awaited across reconnects, or to a new stream. */
-  #replace(ended: Session, error: Error): void {
+  passOn(ended: Session, error: Error | null, newest: number): void {
     const { coherence, replica: { sessions } } = this.core
-    const host = ended.peer?.host ?? ended.options.host
-    this.#left.delete(ended)
-    if (coherence.named.size > 0 || (host !== null && coherence.expected.has(host))) return
-    const next = [...sessions].find((one) =>
-      one.options.isAwaited === true && !one.synced && !this.#atCall.has(one) && !this.#left.has(one)
-    )
-    if (next === undefined) throw error
-    this.#left.add(next)
+    if (!this.#streams.delete(ended)) return
+    const { id, host: named } = ended.options
+    const host = ended.peer?.host ?? named
+    // A dial that failed may have been meant for a host in `expect`, and redial loops rely on that.
+    if (host === null ? coherence.named.size > 0 : coherence.expected.has(host)) return
+    const open = [...sessions]
+    const successor = open.find((one) => one.peer?.host === host && canStandFor(one, ended)) ??
+      open.find(({ options, number }) => id !== null && options.id === id && number > ended.number) ??
+      open.find((one) => one.options.isAwaited === true && one.number > newest && !this.#streams.has(one))
+    if (successor === undefined) return void (this.#rejection ??= this.#errorOf(ended, error))
+    this.#streams.add(successor)
+    if (successor.peer !== null) this.update(successor.peer.host)
+  }
+
+  check(): boolean {
+    this.checkOpen()
+    if (this.#rejection !== null) throw this.#rejection
+    return this.#hasMetPeer && this.#streams.size === 0 && this.core.isInSync
+  }
+
+  /** A session that is under way has timeouts of its own. */
+  isStuck(): boolean {
+    const { sessions } = this.core.replica
+    const isBusy = [...sessions].some((one) => doubtOf(one) === 'unclaimed' && !one.isJournaledOnly)
+    return !isBusy || this.core.doubts().some(({ why }) => why === 'disconnected')
+  }
+
+  explain(): string {
+    const { core, core: { replica: { sessions } } } = this
+    const isShown = (one: Session): boolean => (this.#hasMetPeer ? this.#streams.has(one) : one.options.isLocal !== true)
+    const lags = [...sessions].filter(isShown).map((session) => lagOf(session, core.time.now()))
+    const advice = sessions.newest === 0 ? 'Create a stream, and pipe it, before you wait.' : 'Connect again with a new stream.'
+    return (textOf([...lags, ...doubtsOf(core)]) || `No peer is connected. ${advice}`) + failureText(this.#lastFailure())
+  }
+
+  timeoutError(timeoutMs: number): Error {
+    const text = `${shown(this.core.host)} was not ready within ${timeoutMs} ms. ${this.explain()}`
+    return new GossipError('ERR_TIMEOUT', text, { cause: this.#lastFailure() })
+  }
+
+  #errorOf({ options }: Session, given: Error | null): Error {
+    const problem = `The connection ended before ${shown(this.core.host)} had caught up. Connect again with a new stream. ` +
+      'If this repeats, see the log of the other end, which may be closed or have too many peers.'
+    const error = given === null ? new GossipError('ERR_RESET', problem) : explained(given)
+    if (options.expected || this.core.replica.sessions.size === 0) return error
+    const advice = "If this was a visitor's stream, such as a health check, pass `expected: false` to createStream, " +
+      'so that ready() does not wait for it.'
+    return new GossipError(error.code, `${reasonIn(error)} ${advice}`, { cause: error.cause })
+  }
+}
+
+/** Whether the catch-up of one stream counts for another one to the same host. */
+function canStandFor(proof: Session, other: Session): boolean {
+  return other.receives ? proof.receives : proof.number >= other.number
+}
+
+/** Makes the older streams to a host catch up again, if one of `sessions` leads to that host and is not caught up. */
+export function doubtOlderStreams(sessions: Iterable<Session>): void {
+  for (const session of [...sessions]) {
+    if (session.peer === null || session.isHidden || isCaughtUp(session)) continue
+    for (const other of session.replica.sessions.with(session.peer.host)) {
+      if (other.number < session.number && !other.afterSilence.isOpen) other.catchUpAgain()
+    }
   }
 }
 
 /** Explains why `Core.isInSync` is false. */
 export function doubtsOf(core: Core): Holdup[] {
-  const sessions = new Map([...core.replica.sessions].map((session) => [session.peer?.host, session]))
-  const holdups = core.doubts().flatMap(({ host, why }) => {
-    const session = sessions.get(host)
-    if (why === 'missing' || why === 'unlisted') return []
-    if (why === 'silent') return silenceOf(host)
-    return session === undefined ? absenceOf(host, core.coherence, core.replica.sessions) : lagOf(session)
+  const { coherence, replica: { sessions } } = core
+  const holdups = coherence.behind().map((host) => {
+    const session = sessions.with(host).at(-1)
+    if (session === undefined || coherence.joining.has(host)) return absenceOf(host, coherence, sessions)
+    return core.time.now() >= session.heartbeat.silentAt ? silenceOf(host) : lagOf(session, core.time.now())
   })
   return holdups.length > 0 || core.isInSync ? holdups : [{ problem: "A peer's member list has not arrived." }]
-}
-
-/** The clock is read, because after a pause of this process no session has noticed a silence yet. */
-function hostsInSync({ replica: { sessions }, time }: Core): Set<string> {
-  const now = time.now()
-  const inSync = [...sessions].filter((one) =>
-    one.options.isLocal !== true && doubtOf(one) === null && now < one.heartbeat.silentAt
-  )
-  return new Set(inSync.map(({ name }) => name))
-}
-
-/** Whether a session is under way, which has timeouts of its own, and no expected host is missing. */
-function isCatchingUp(core: Core): boolean {
-  const isBusy = [...core.replica.sessions].some((one) => doubtOf(one) === 'unclaimed' && !one.isJournaledOnly)
-  return isBusy && core.doubts().every(({ why }) => why !== 'disconnected')
 }

@@ -13,6 +13,9 @@ export type Holdup = { problem: string; remedy?: string | undefined }
 /** A message names at most this many peers. */
 const namedMax = 5
 
+/** A peer on a slow line may need this long to say hello. */
+const answerMs = 1_000
+
 /** What each obstacle says about a peer. */
 const obstacleTexts: Readonly<Record<Obstacle, string>> = {
   sendOff: 'gets no writes, because the stream to it has `send: false`',
@@ -50,12 +53,15 @@ export function obstacleOf({ name, heartbeat, refusedByPeer, obstacles: { curren
 }
 
 /** Explains a session that is not in sync. */
-export function lagOf(session: Session): Holdup {
+export function lagOf(session: Session, now: number): Holdup {
   const { name, peer, options: { id, host }, refusals, obstacles: { current } } = session
   if (peer === null) {
     const label = id ?? host
     const problem = `Nothing has answered on ${label === null ? 'a stream' : `the stream ${shown(label)}`}.`
-    return { problem, remedy: 'Check that both directions are piped, with the same codec at both ends.' }
+    const remedy = now - session.heartbeat.steadyAt < answerMs
+      ? 'A new stream may only need more time, if both directions are piped.'
+      : 'Check that both directions are piped, with the same codec at both ends.'
+    return { problem, remedy }
   }
   const why = doubtOf(session)
   if (why === 'silent') return silenceOf(name)
@@ -63,8 +69,9 @@ export function lagOf(session: Session): Holdup {
   const obstacle = current === 'refused' || current === 'disk' ? obstacleOf(session) : null
   if (obstacle !== null) return obstacle
   if (why === 'refused') return refusalOf(`This host refuses changes of peer ${shown(name)}`, refusals.standing())
-  const state = why === 'differs' || why === 'unproven' ? 'may hold other data, which is being compared' : 'is still syncing'
-  return { problem: `Peer ${shown(name)} ${state}.` }
+  if (why !== 'differs') return { problem: `Peer ${shown(name)} is still syncing.` }
+  const remedy = 'If this lasts, check the clocks of all devices, because a value may have expired by only one of them.'
+  return { problem: `Peer ${shown(name)} has not sent some changes that are known to exist.`, remedy }
 }
 
 /** Joins holdups to sentences. Each remedy is given once. */

@@ -2,6 +2,7 @@
  * Runs the member list (`member-list.ts`) of a host: gives it the time and the state of the sessions, and
  * passes its news to them. With `expect: 'all'`, it also adds the members to the host's doubts.
  */
+import type { Peer } from '../../protocol/sync/peer.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { countMs } from './entry.js'
 import { MemberList, type MemberChange, type MemberStatus } from './member-list.js'
@@ -29,15 +30,13 @@ export interface MemberNode {
   /** A member left or was removed, and has no link. */
   onRemoved(host: string, uris: readonly string[]): void
   onChanges(changes: readonly MemberChange[]): void
-  /** The doubts are being recomputed. */
-  onReview(): void
 }
 
 export class Membership implements MemberDoubts {
   readonly list: MemberList
   node: MemberNode | null = null
   isClosed = false
-  readonly #links = new Set<MemberLink>()
+  readonly #links = new Map<Session, MemberLink>()
   readonly #alarm: Alarm
   /** The members that have left, and that the next update is to stop expecting. */
   readonly #left = new Set<string>()
@@ -68,7 +67,18 @@ export class Membership implements MemberDoubts {
     if (!session.options.send || !session.options.receive) return
     const link = new MemberLink(session, this, this.core.time.now())
     session.shareMembers(link)
-    this.#links.add(link)
+    this.#links.set(session, link)
+  }
+
+  /** Call when a session has ended. A link that does not concern the list is never reviewed. */
+  detach(session: Session): void {
+    if (session.peer === null || !this.concerns(session.peer.host, session.peer)) this.#links.delete(session)
+  }
+
+  concerns(host: string, ended: Peer | null): boolean {
+    const isNode = (peer: Peer | null): boolean => ['members', 'node'].some((feature) => peer?.greeting.features.has(feature))
+    return this.coherence.expected.has(host) || this.list.stateOf(host) !== undefined || isNode(ended) ||
+      this.core.replica.sessions.with(host).some(({ peer }) => isNode(peer))
   }
 
   /** Converts a time of the list to the wall clock. */
@@ -83,16 +93,16 @@ export class Membership implements MemberDoubts {
     if (this.isClosed) return this.list.statuses()
     const now = this.core.time.now()
     const silent = new Map<string, number>()
-    const links = [...this.#links].filter(({ isInSync }) => isInSync)
-    for (const { session, exchange } of links) silent.set(session.name, exchange?.peerEntry?.count ?? -1)
-    for (const { session } of links) if (now < session.heartbeat.silentAt) silent.delete(session.name)
+    const links = [...this.#links.values()].filter(({ isInSync }) => isInSync)
+    for (const { session, exchange } of links) silent.set(hostOf(session), exchange?.peerEntry?.count ?? -1)
+    for (const { session } of links) if (now < session.heartbeat.silentAt) silent.delete(hostOf(session))
     return this.list.statusesAt(now, silent)
   }
 
   /** Whether an expected host is connected, and its list is still to come. */
   get awaitsList(): boolean {
-    return [...this.#links].some(({ session, exchange }) => {
-      return exchange !== null && exchange.peerEntry === undefined && this.coherence.expected.has(session.name)
+    return [...this.#links.values()].some(({ session, exchange }) => {
+      return exchange !== null && exchange.peerEntry === undefined && this.coherence.expected.has(hostOf(session))
     })
   }
 
@@ -127,7 +137,6 @@ export class Membership implements MemberDoubts {
   amend(findings: Map<string, Finding>): void {
     if (this.isClosed) return
     this.#reviewLinks(this.core.time.now())
-    this.node?.onReview()
     if (!this.expectsAll) return
     for (const [host, finding] of findings) {
       const isLinkDoubt = finding.why === 'disconnected' || finding.why === 'silent' || finding.why === 'unclaimed'
@@ -138,16 +147,18 @@ export class Membership implements MemberDoubts {
     }
     for (const [host, sinceAt] of this.list.missing) add(host, { why: 'missing', count: 0, since: this.dateOf(sinceAt) })
     // After a pause, the counts are still fresh, but all links may have changes to bring.
-    const hasLinkInSync = [...this.#links].some(({ isInSync }) => isInSync)
-    for (const link of this.#links) {
+    const hasLinkInSync = [...this.#links.values()].some(({ isInSync }) => isInSync)
+    for (const link of this.#links.values()) {
       const isBehind = !hasLinkInSync && link.exchange !== null && link.session.afterSilence.isOpen
       const why = isBehind ? 'unclaimed' : this.#doubtOfList(link)
-      if (why !== null) add(link.session.name, { why, count: 0 })
+      if (why !== null) add(hostOf(link.session), { why, count: 0 })
     }
   }
 
   get relays(): Session[] | null {
-    return this.expectsAll && !this.isClosed ? [...this.#links].flatMap((link) => (link.isInSync ? [link.session] : [])) : null
+    return this.expectsAll && !this.isClosed
+      ? [...this.#links.values()].flatMap((link) => (link.isInSync ? [link.session] : []))
+      : null
   }
 
   /** A node expects an address until a host has answered there. */
@@ -175,12 +186,12 @@ export class Membership implements MemberDoubts {
   /** Tells the list which links are in sync, and which were lost. */
   #reviewLinks(now: number): void {
     const linked = new Set<string>()
-    for (const link of this.#links) {
+    for (const link of this.#links.values()) {
       link.review()
       const { session, isResponsive } = link
       const isLost = link.takeLoss()
-      if (session.state !== 'open') this.#links.delete(link)
-      if (link.isInSync) linked.add(session.name)
+      if (session.state !== 'open') this.#links.delete(session)
+      if (link.isInSync) linked.add(hostOf(session))
       if (isResponsive) this.#take(link, now)
       else if (isLost) this.#lose(link, now)
     }
@@ -198,7 +209,7 @@ export class Membership implements MemberDoubts {
   }
 
   #isResponsive(host: string): boolean {
-    return [...this.#links].some((link) => link.isResponsive && link.exchange !== null && link.session.name === host)
+    return [...this.#links.values()].some((link) => link.isResponsive && link.exchange !== null && hostOf(link.session) === host)
   }
 
   #take(link: MemberLink, now: number): void {
@@ -213,7 +224,7 @@ export class Membership implements MemberDoubts {
     const now = this.core.time.now()
     list.tick(now)
     const news = list.takeNews(now)
-    for (const { session, exchange, isSending } of this.#links) {
+    for (const { session, exchange, isSending } of this.#links.values()) {
       if (now >= this.#pruneAt) exchange?.prune(now)
       if (news.length === 0 || !isSending) continue
       exchange?.offer(news)
@@ -239,7 +250,7 @@ export class Membership implements MemberDoubts {
     const status = this.list.statusOf(host)
     // A member that was only forgotten has no status, and stays expected.
     if (status?.state !== 'left') return
-    const sessions = [...core.replica.sessions].filter(({ peer }) => peer?.host === host)
+    const sessions = core.replica.sessions.with(host)
     // A responsive peer is about to send its bye, or to contradict the removal.
     if (sessions.some(({ heartbeat }) => !heartbeat.silent)) return
     for (const session of sessions) session.close('timeout')
@@ -248,4 +259,9 @@ export class Membership implements MemberDoubts {
     core.forget(host)
     if (isNamed) named.add(host)
   }
+}
+
+/** Call it only for a session whose peer has identified itself. */
+function hostOf({ peer }: Session): string {
+  return (peer as Peer).host
 }

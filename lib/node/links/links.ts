@@ -190,6 +190,7 @@ export class Links {
 
   #backOff({ hostOrUri, waitMs, failures, error }: Extract<Action, { type: 'backoff' }>): void {
     if (error !== null || hostOrUri.includes('://')) this.#failures.set(hostOrUri, error)
+    if (error !== null) this.core.lastFailure.note(error)
     if (!this.#isClosed) this.node.emit('backoff', hostOrUri, { waitMs, failures, error })
   }
 

@@ -41,8 +41,6 @@ export type MeshContext = {
   transports: Transports
   /** Whether the node tells its addresses and dials members. Otherwise it only keeps the list. */
   isActive: boolean
-  /** See `MemberNode.onReview`. */
-  onReview: () => void
   warn: (message: string) => void
 }
 

@@ -139,10 +139,6 @@ export class Mesh implements MemberNode, NodeMesh {
     for (const change of changes) if (change.state !== 'left' || change.wasListed) links.node.emit('member', this.#viewOf(change))
   }
 
-  onReview(): void {
-    this.context.onReview()
-  }
-
   /** The addresses that the user gave for this node. */
   get #given(): readonly string[] {
     const { advertise, uris } = this.context.links.dial

@@ -191,7 +191,7 @@ export class EventBuffer {
     }
     this.metAt ??= this.replica.clock()
     // The peer's hello may show that it sends no changes. Then stop waiting for events from it.
-    for (const session of this.replica.sessions) if (!session.receives) session.gapRequests?.end()
+    for (const session of this.replica.sessions.with(peer.host)) if (!session.receives) session.gapRequests?.end()
     this.dropSent()
   }
 

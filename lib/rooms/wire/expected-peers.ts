@@ -21,7 +21,7 @@ export class ExpectedPeers {
   /** Whether the room is empty, and a peer that it has not met may have data. Its first change needs a review. */
   isBlank = true
 
-  constructor(private readonly name: string, private readonly store: LoadedStore) {}
+  constructor(private readonly name: string, readonly store: LoadedStore) {}
 
   /** A room that `isClosing` forgets no peer, so that `undelivered` names it. */
   review(contacts: Iterable<Contact>, isClosing: boolean): void {
@@ -33,7 +33,10 @@ export class ExpectedPeers {
     for (const [contact, { standing }] of this.#known) {
       if (standing === 'gone' && !chosen.some(([one]) => one === contact)) this.#known.delete(contact)
     }
-    const joining = awaited.filter(([contact]) => this.#isJoining(contact))
+    const reconnecting = new Set([...this.#known.keys()].filter(isConnecting).map(({ id }) => id))
+    const joining = awaited.filter(([contact]) =>
+      this.#isJoining(contact) || (contact.dialling === null && reconnecting.has(contact.id))
+    )
     const before = new Set(this.#expected)
     const now = new Set(chosen.map(labelOf))
     this.#expected = [...now]
@@ -83,6 +86,11 @@ export class ExpectedPeers {
     return link?.isAnswering === true && link.wanting?.standIns.has(this.name) === false &&
       link.wanting.sessionOf(this.name)?.host == null
   }
+}
+
+/** Whether a stream may still greet. It may replace an older one with the same `id`, whose line has died unnoticed. */
+function isConnecting({ link }: Contact): boolean {
+  return link !== null && !link.isGreeted && !link.pulse.isSilent
 }
 
 function labelOf([{ id }, { host }]: [Contact, Known]): string {

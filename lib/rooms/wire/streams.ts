@@ -115,6 +115,11 @@ export class Streams {
     for (const peers of this.#expected.values()) peers.review(this.#contacts, this.#isClosing)
   }
 
+  /** Tells the open rooms why a dial or a stream has failed, for the messages of their waits. */
+  noteFailure(error: Error, id: string | null): void {
+    for (const { store } of this.#expected.values()) store.core.lastFailure.note(error, id)
+  }
+
   /** Turns the option `want` into a test that never throws. */
   testOf(want: RoomRule): (name: string) => boolean {
     return testOf('want', want, this.#context)
@@ -179,6 +184,7 @@ export class Streams {
 
   #ended(stream: RoomsStream, { onEnd }: RoomsStreamOptions, error: Error | null): void {
     this.open.delete(stream)
+    if (error !== null && stream.link.wanting !== null) this.noteFailure(error, stream.link.id)
     if (stream.link.wanting !== null) this.#wanting.delete(stream.link.wanting)
     try {
       if (onEnd !== undefined) onEnd(error)

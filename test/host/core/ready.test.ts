@@ -144,6 +144,125 @@ test('is ready when a new stream to a host is in sync, although an old one is de
   t.equal(await watch(clock, client)(200), 101)
 })
 
+/** A client whose line to the server has died unnoticed, after which the server has counted on to 101. */
+function afterDeadLine(options: StreamOptions): ReturnType<typeof pair> & { old: Wire } {
+  const { clock, client, server } = pair()
+  const old = dial(clock, client, server, options)
+  clock.run(100)
+  old.stall()
+  server.counter('calls').increment()
+  return { clock, client, server, old }
+}
+
+test('waits for the new stream when it reconnects before it has noticed that the old line is dead', async (t) => {
+  for (const options of [{}, { id: 'up' }, { host: 'server' }]) {
+    for (const callAfterMs of [0, 15]) {
+      const { clock, client, server } = afterDeadLine(options)
+      dial(clock, client, server, options)
+      clock.run(callAfterMs)
+      t.equal(await watch(clock, client)(200), 101, `${JSON.stringify(options)}, ${callAfterMs} ms`)
+    }
+  }
+})
+
+test('takes an older stream for one that was cut only when the older one answers again', async (t) => {
+  for (const options of [{}, { id: 'up' }]) {
+    const { clock, client, server, old } = afterDeadLine(options)
+    const next = dial(clock, client, server, options)
+    const outcome = watch(clock, client)
+    clock.run(15)
+    next.cut()
+    t.equal(await outcome(2_000), 'waits')
+    old.resume()
+    t.equal(await outcome(200), 101)
+  }
+})
+
+test('does not take a stream that only sends for one that receives from the same host', async (t) => {
+  const { clock, client, server } = pair()
+  dial(clock, client, server, {}, { latencyMs: 200 })
+  clock.run(210)
+  dial(clock, client, server, { receive: false })
+  t.equal(await watch(clock, client)(2_000), 100)
+})
+
+test('rejects when a stream breaks while it catches up, although expect names another host', async (t) => {
+  const { clock, client, server } = pair(0, { expect: ['server'] })
+  dial(clock, client, server)
+  const wire = dial(clock, client, serverAt(clock, 'west', 3_000), {}, { bytesPerMs: 10 })
+  const outcome = watch(clock, client)
+  clock.run(500)
+  wire.cut()
+  t.match(String(await outcome(100)), /^ERR_RESET/)
+})
+
+test("rejects, and names expected: false, when a visitor hangs up while another visitor's stream is open", async (t) => {
+  for (const reason of [true, new Error('read ECONNRESET')] as const) {
+    const { clock, client, server } = pair()
+    dial(clock, client, server)
+    const visitor = new FakePeer(client.createStream({ onEnd() {} }))
+    const outcome = watch(clock, client)
+    dial(clock, client, serverAt(clock, 'later'))
+    visitor.stop(reason)
+    t.match(String(await outcome(100)), /^ERR_RESET.*`expected: false`/)
+  }
+})
+
+test('waits for a later stream with the same id when the first one ends before its hello', async (t) => {
+  const { clock, client, server } = pair()
+  const first = new FakePeer(client.createStream('up', { onEnd() {} }))
+  const outcome = watch(clock, client)
+  dial(clock, client, server, { id: 'up' })
+  first.stop()
+  t.equal(await outcome(200), 100)
+})
+
+test('is ready when the name of its peer is a URL with a query', async (t) => {
+  const { clock, client } = pair()
+  dial(clock, client, serverAt(clock, 'wss://sync.example/?shard=1'), { id: 'up' })
+  t.equal(await watch(clock, client)(200), 100)
+})
+
+test('is ready at a later call when a value has expired only by its own fast clock', async (t) => {
+  const clock = new Clock()
+  const [server, client] = [serverAt(clock, 'server'), storeAt(clock, 'client', { now: () => clock.date() + 7_200_000 })]
+  server.register('offer').write('soup', { expire: clock.date() + 3_000_000 })
+  link(client, server)
+  clock.run(60_000)
+  t.deepEqual([client.doubts().map(({ why }) => why), await watch(clock, client)(0)], [['differs'], 100])
+})
+
+test('names a failure from just before the call, and does not advise a first stream', async (t) => {
+  const warnings = warningsOf(t)
+  const { clock, client } = pair()
+  client.counter('calls').increment()
+  new FakePeer(client.createStream({ onEnd() {} })).stop(
+    Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })
+  )
+  clock.run(100)
+  void Promise.all([client.ready(), client.settled()])
+  clock.run(10_000)
+  t.deepEqual(warnings.map((text) => [/ECONNREFUSED/.test(text), /Create a stream/.test(text)]), [[true, false], [true, false]])
+})
+
+test('does not blame the codec when the timeout is shorter than a round trip', async (t) => {
+  const { clock, client, server } = pair()
+  dial(clock, client, server)
+  t.doesNotMatch(String(await watch(clock, client, 5)(100)), /codec|waits/)
+  void new FakePeer(client.createStream({ onEnd() {} }))
+  t.match(String(await watch(clock, client, 3_000)(3_100)), /codec/)
+})
+
+test('ends settled when a write expires that a peer with a fast clock has dropped', async (t) => {
+  const clock = new Clock()
+  const writer = serverAt(clock, 'writer')
+  link(writer, storeAt(clock, 'peer', { now: () => clock.date() + 7_200_000 }))
+  clock.run(1_000)
+  writer.counter('brief').increment(1, { expire: clock.date() + 3_000 })
+  const settled = writer.settled()
+  t.deepEqual([await doneIn(clock, 2_000, settled), await doneIn(clock, 10_000, settled)], [false, true])
+})
+
 test('is not ready when its only stream has ended before the call', async (t) => {
   const { clock, client, server } = pair()
   const wire = dial(clock, client, server)

@@ -64,6 +64,15 @@ export const ready: Case[] = [{
     t.equal(await world.wait(calls), 5)
   }
 }, {
+  name: 'is ready only with what it has missed when it reconnects before it has noticed that its line is dead',
+  async play(t, world) {
+    const { ann, bob, pub } = await world.pair()
+    bob.wire.stall()
+    await count(world, ann.store, 5)
+    world.connect(bob, pub)
+    t.equal(await world.wait(callsOnceReady(bob.store)), 5)
+  }
+}, {
   name: 'is ready when writes never pause',
   async play(t, world) {
     const pub = await world.pub()

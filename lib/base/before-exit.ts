@@ -1,0 +1,38 @@
+/**
+ * Warns when Node is about to exit because nothing is left to do, although a call still waits.
+ */
+import { realTime, type Time } from './time.js'
+import { warn } from './warn.js'
+
+type Process = Partial<Record<'on' | 'off', (event: string, listener: () => void) => unknown>>
+
+/** One entry for each pending call. All share one listener, because Node warns of more than ten. */
+const pending = /* @__PURE__ */ new Set<{ explain: () => string }>()
+
+/**
+ * Warns with the result of `explain` if the process runs out of work. Returns a function that
+ * cancels this. A host in virtual time has no work in the process, and so never warns.
+ */
+export function warnBeforeExit(time: Time, explain: () => string): () => void {
+  const entry = { explain }
+  if (time === realTime && pending.add(entry).size === 1) listen('on')
+  return () => {
+    if (pending.delete(entry) && pending.size === 0) listen('off')
+  }
+}
+
+function warnOfAll(): void {
+  const texts = new Set([...pending].map(({ explain }) => explain()))
+  pending.clear()
+  listen('off')
+  for (const text of texts) warn(`The process is exiting, although ${text}`)
+}
+
+function listen(method: keyof Process): void {
+  try {
+    const { process } = globalThis as { process?: Process }
+    process?.[method]?.('beforeExit', warnOfAll)
+  } catch {
+    // Some sandboxes have a `process` whose methods throw. They have no such event either.
+  }
+}

@@ -1,0 +1,52 @@
+/**
+ * Tests what a process says when it runs out of work while a call still waits.
+ */
+import { spawnSync } from 'node:child_process'
+import { pathToFileURL } from 'node:url'
+import test from 'tape'
+import { deadlineMs } from '../../support/deadline.js'
+import { slow } from '../../support/slow.js'
+
+/** Runs a program that has a store `job` with one write. */
+function run(code: string): { status: number | null; stderr: string } {
+  const urlOf = (path: string): string => JSON.stringify(pathToFileURL(path).href)
+  const program = `
+    import { createStore, link } from ${urlOf('index.ts')}
+    import { createNode } from ${urlOf('lib/entries/node.ts')}
+    import { VirtualClock } from ${urlOf('lib/entries/sim.ts')}
+    const job = createStore({ host: 'job' })
+    job.counter('calls').increment()
+    ${code}`
+  return spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module'], {
+    input: program,
+    encoding: 'utf8',
+    timeout: deadlineMs
+  })
+}
+
+test('warns once of each pending call, with the cause, when the process runs out of work', slow, (t) => {
+  const { status, stderr } = run(`
+    const failure = Object.assign(new Error('connect ECONNREFUSED'), { code: 'ECONNREFUSED' })
+    job.createStream({ onEnd() {} }).source(failure, () => {})
+    for (let i = 0; i < 20; i += 1) job.settled()
+    job.ready()
+    createNode({ host: 'node', expect: ['away'] }).ready()`)
+  const warnings = stderr.split('\n').filter((line) => line.includes('Warning:'))
+  t.deepEqual([status, warnings.length], [0, 3], stderr)
+  t.match(stderr, /exiting.*settled\(\) of "job".*ECONNREFUSED/)
+  t.match(stderr, /exiting.*ready\(\) of "job".*ECONNREFUSED/)
+  t.match(stderr, /exiting.*ready\(\) of "node".*"away" is not connected/)
+  t.end()
+})
+
+test('says nothing at the exit when the waits have ended, or are in virtual time', slow, (t) => {
+  const { status, stderr } = run(`
+    const server = createStore({ host: 'server' })
+    link(job, server)
+    await Promise.all([job.ready(), job.settled()])
+    await Promise.all([job.close(), server.close()])
+    createStore({ host: 'simulated', time: new VirtualClock() }).ready()
+    if (process.listenerCount('beforeExit') > 0) process.exit(3)`)
+  t.deepEqual([status, stderr], [0, ''])
+  t.end()
+})

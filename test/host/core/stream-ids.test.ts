@@ -1,0 +1,127 @@
+/**
+ * Tests that an id names one connection across reconnects, and that options may follow it.
+ */
+import { MessageChannel } from 'node:worker_threads'
+import test from 'tape'
+import { createBus, createFlood, createGossip, createStore, type Store, type StreamOptions } from '../../../index.js'
+import { replicate } from '../../../lib/entries/stream.js'
+import { Process } from '../../rooms/world/process.js'
+import { Wire } from '../../rooms/world/wire.js'
+import { Clock, doneIn } from '../../support/clock.js'
+import { join, storeAt, storesAt } from '../../support/stores.js'
+import { warningsIn } from '../../support/warnings.js'
+
+/** Connects a client to a new server with that name, and lets them sync. */
+function connect(clock: Clock, client: Store, host: string, options: StreamOptions = { id: 'server' }): Wire {
+  const endOf = (store: Store, given: StreamOptions) => {
+    return { name: store.host, process: new Process(clock), stream: store.createStream({ ...given, onEnd() {} }) }
+  }
+  const wire = new Wire(clock, endOf(client, options), endOf(storeAt(clock, host), {}), {})
+  clock.run(100)
+  return wire
+}
+
+function doubted(store: Store): string[] {
+  return store.doubts().map(({ host }) => host)
+}
+
+test('ends the pending waits when the server returns under another name', async (t) => {
+  const clock = new Clock()
+  const client = storeAt(clock, 'client')
+  connect(clock, client, 'pod-1').cut()
+  clock.run(100)
+  client.counter('calls').increment()
+  const waits = Promise.all([client.settled(), client.ready()])
+  t.deepEqual([await doneIn(clock, 1_000, waits), doubted(client)], [false, ['pod-1']])
+  connect(clock, client, 'pod-2')
+  t.ok(await doneIn(clock, 0, waits))
+  t.deepEqual([(await waits)[0], client.coherent, client.peers().map(({ host }) => host)], [['pod-2'], true, ['pod-2']])
+})
+
+test('stops expecting the former server when its stream ends only after the next one has connected', async (t) => {
+  for (const ending of ['cut', 'stall'] as const) {
+    const clock = new Clock()
+    const client = storeAt(clock, 'client')
+    const old = connect(clock, client, 'pod-1')
+    const next = connect(clock, client, 'pod-2')
+    old[ending]()
+    client.counter('calls').increment()
+    t.deepEqual([await doneIn(clock, 70_000, client.settled()), doubted(client)], [true, []])
+    next.cut()
+    clock.run(100)
+    t.deepEqual(doubted(client), ['pod-2'])
+  }
+})
+
+test('goes on expecting an absent host that has another reason than the id', (t) => {
+  const reasons: Record<string, (clock: Clock, client: Store) => void> = {
+    expect: (clock, client) => {
+      client.expect('pod-1')
+      connect(clock, client, 'pod-1').cut()
+    },
+    host: (clock, client) => connect(clock, client, 'pod-1', { id: 'server', host: 'pod-1' }).cut(),
+    'a stream without an id': (clock, client) => {
+      for (const options of [{ expected: true }, { id: 'server' }]) connect(clock, client, 'pod-1', options).cut()
+    },
+    'another id': (clock, client) => {
+      for (const id of ['backup', 'server']) connect(clock, client, 'pod-1', { id }).cut()
+    }
+  }
+  for (const [reason, visit] of Object.entries(reasons)) {
+    const clock = new Clock()
+    const client = storeAt(clock, 'client')
+    visit(clock, client)
+    connect(clock, client, 'pod-2')
+    t.deepEqual(doubted(client), ['pod-1'], reason)
+    connect(clock, client, 'pod-2', { id: 'backup' })
+    t.deepEqual(doubted(client), reason === 'another id' ? [] : ['pod-1'])
+  }
+  t.end()
+})
+
+test('lets no peer replace a host through a stream with expected: false', (t) => {
+  const clock = new Clock()
+  const client = storeAt(clock, 'client')
+  connect(clock, client, 'pod-1').cut()
+  connect(clock, client, 'visitor', { id: 'server', expected: false })
+  t.deepEqual(doubted(client), ['pod-1'])
+  t.end()
+})
+
+test('obeys the options after an id', (t) => {
+  const clock = new Clock()
+  const options = { host: 'a', time: clock, now: clock.date }
+  for (const host of [createStore(options), createFlood(options), createBus(options), createGossip(options)]) {
+    const ends: unknown[] = []
+    const peer = storeAt(clock, 'b')
+    join(host.createStream('up', { send: false, expected: false, onEnd: (error) => ends.push(error) }), peer.createStream())
+    clock.run(100)
+    t.deepEqual(host.peers().map(({ id, obstacle }) => [id, obstacle]), [['up', 'sendOff']])
+    void peer.close()
+    clock.run(2_000)
+    t.deepEqual([ends, host.peers()], [[null], []])
+  }
+  t.end()
+})
+
+test('obeys the options after an id in replicate', async (t) => {
+  const [a, b] = [createStore({ host: 'a' }), createStore({ host: 'b' })]
+  const { port1, port2 } = new MessageChannel()
+  t.teardown(() => Promise.all([a.close(), b.close()]))
+  replicate(a, port1, 'up', { send: false, reopen: false })
+  replicate(b, port2, { reopen: false })
+  await a.ready()
+  t.deepEqual(a.peers().map(({ id, obstacle }) => [id, obstacle]), [['up', 'sendOff']])
+})
+
+test('ignores an index after an id, and warns once of a mistake there without throwing', (t) => {
+  const warnings = warningsIn(t)
+  const clock = new Clock()
+  const [a, b] = storesAt(clock, 'a', 'b')
+  t.deepEqual([['x', 'y'].map(a.createStream.bind(a)).length, warnings], [2, []])
+  join(a.createStream('up', { sned: false, receive: false } as never), b.createStream())
+  a.createStream('other', (() => {}) as never)
+  clock.run(100)
+  t.deepEqual([warnings.length, /"sned".*"send"/.test(warnings.join()), b.peers()[0]?.obstacle], [1, true, 'receiveOff'])
+  t.end()
+})
