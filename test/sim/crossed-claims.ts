@@ -21,11 +21,14 @@ class History {
   readonly #chance: Chance
   readonly #stores = new Map<string, Store>()
   readonly #aheadMs = new Map<string, number>()
+  /** A minute is over for all hosts at the next restart, but only a fast clock has dropped such a write by then. */
+  readonly #briefMs: number
   #wires: Wire[] = []
   #count = 0
 
   constructor(seed: number) {
     this.#chance = new Chance(seed)
+    this.#briefMs = seed % 2 === 0 ? hour : minute
   }
 
   async play(): Promise<void> {
@@ -63,7 +66,7 @@ class History {
     const store = this.#storeOf(name)
     for (let i = 0; i < 6; i += 1) {
       const what = this.#chance.pick(['calls', 'calls', 'new', 'brief'])
-      if (what === 'brief') store.counter(`brief/${this.#count += 1}`).increment(1, { expire: store.now() + hour })
+      if (what === 'brief') store.counter(`brief/${this.#count += 1}`).increment(1, { expire: store.now() + this.#briefMs })
       else store.counter(`${name}/${what === 'new' ? this.#count += 1 : what}`).increment()
     }
   }
@@ -87,11 +90,11 @@ class History {
     await time.run(2 * second)
   }
 
-  /** Waits for a first peer, and checks that it has counted what this host had. */
-  async #confirm(name: string): Promise<void> {
+  /** Waits for some peers, and checks that they have counted what this host had. */
+  async #confirm(name: string, peers = 1): Promise<void> {
     const store = this.#storeOf(name)
     const counts = store.names(`${name}/`).map((one) => [one.name, store.counter(one.name).value] as const)
-    for (const peer of await store.settled({ peers: 1 })) {
+    for (const peer of await store.settled({ peers })) {
       const lacking = counts.find(([counter, value]) => this.#storeOf(peer).counter(counter).value < value)
       if (lacking) this.faults.push(`settled of ${name} confirms ${lacking[0]}, which ${peer} lacks`)
     }
@@ -102,7 +105,7 @@ class History {
     const peers = this.#storeOf(name).peers().filter(({ connected, obstacle }) => connected && obstacle === undefined)
     for (const { host, lag } of peers)
       if (lag > 0 && !this.#aheadMs.has(host)) this.faults.push(`${host} lags by ${lag} at ${name}`)
-    if (peers.length > 0 && !await this.#time.isSettledIn(second, this.#confirm(name)))
+    if (peers.length > 0 && !await this.#time.isSettledIn(second, this.#confirm(name, peers.length)))
       this.faults.push(`settled of ${name} hangs`)
   }
 }

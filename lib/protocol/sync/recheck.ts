@@ -69,7 +69,7 @@ export class Recheck {
   /** Whether there is a known reason for missing acknowledgements. */
   get #isHindered(): boolean {
     const { obstacles, refusedByPeer } = this.session
-    return obstacles.current !== null || obstacles.hasLateWrite || refusedByPeer.size > 0
+    return obstacles.current !== null || refusedByPeer.size > 0
   }
 
   /** Lists the unchecked authors that last changed by `moves`, and are not fully acknowledged. */

@@ -3,8 +3,10 @@
  */
 import test from 'tape'
 import { link, type Frame, type Store } from '../../../index.js'
+import { Process } from '../../rooms/world/process.js'
+import { Wire, type WireEnd } from '../../rooms/world/wire.js'
 import { Clock, doneIn } from '../../support/clock.js'
-import { FakePeer, storeAt } from '../../support/stores.js'
+import { FakePeer, storeAt, storesAt } from '../../support/stores.js'
 
 /** A message with changes of ann's earlier life. Each has its own counter. */
 function changes(...seqs: number[]): object {
@@ -35,6 +37,27 @@ test('is settled when it has itself forgotten what a peer holds of its earlier l
   t.equal(ann.statistics().misled, 1)
   t.ok(await doneIn(clock, 100, ann.settled()))
   t.deepEqual(ann.peers().map(({ lag }) => lag), [0])
+})
+
+test('is settled after a false claim of a peer whose fast clock has dropped one of its writes', async (t) => {
+  const clock = new Clock()
+  const fast = storeAt(clock, 'fast', { now: () => clock.date() + 7_200_000 })
+  const [old, bob] = storesAt(clock, 'ann', 'bob')
+  old.counter('offer').increment(1, { expire: clock.date() + 2_000 })
+  old.counter('calls').increment()
+  for (const peer of [fast, bob]) link(old, peer)
+  clock.run(1_000)
+  void old.close()
+  clock.run(2_000)
+
+  // The claim of `fast` arrives first, and covers the offer. Then bob brings the offer.
+  const ann = storeAt(clock, 'ann')
+  const endOf = (store: Store): WireEnd => ({ name: store.host, process: new Process(clock), stream: store.createStream() })
+  const wires = [fast, bob].map((peer, i) => new Wire(clock, endOf(ann), endOf(peer), { latencyMs: 10 + 5 * i }))
+  clock.run(1_000)
+  t.equal(ann.statistics().misled, 1)
+  t.ok(await doneIn(clock, 100, ann.settled()))
+  t.deepEqual([ann.peers().map(({ lag }) => lag), wires.map(({ isUp }) => isUp)], [[0, 0], [true, true]])
 })
 
 for (const seq of [1, 2]) {

@@ -29,6 +29,16 @@ export const crossedClaimMutations: readonly Mutation[] = [
     patches: [replace('what an answer without all acknowledgements leads to', () => () => {})]
   },
   {
+    name: 'a peer that has dropped a write as expired is never asked again',
+    seed: 13,
+    patches: [replace('what an answer without all acknowledgements leads to', (real) =>
+      function(peer, echoedTo) {
+        const { obstacles, sender } = this['session']
+        if (obstacles.hasLateWrite) sender.ackSender.question.takeAnswer(echoedTo)
+        else real.call(this, peer, echoedTo)
+      })]
+  },
+  {
     name: 'an answer acknowledges later writes too',
     patches: [replace('what an answer without all acknowledgements leads to', () =>
       function(peer) {
