@@ -27,20 +27,6 @@ export class TcpConnection extends Duplex implements Connection {
   #isSunk = false
   #isReadByNode = false
 
-  static {
-    for (const name of stateNames) {
-      Object.defineProperty(this.prototype, name, {
-        configurable: true,
-        get(this: Duplex): unknown {
-          return Reflect.get(Duplex.prototype, name, this)
-        },
-        set(this: Duplex, value: unknown) {
-          Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true })
-        }
-      })
-    }
-  }
-
   constructor(socket: Socket) {
     super()
     const { connection: inner } = holdSocket(socket, (error) => this.#onClosed(error))
@@ -106,4 +92,17 @@ export class TcpConnection extends Duplex implements Connection {
     read(write.end, write.bytes)
     write.done()
   }
+}
+
+// Not a static block, which React Native's Babel preset refuses.
+for (const name of stateNames) {
+  Object.defineProperty(TcpConnection.prototype, name, {
+    configurable: true,
+    get(this: Duplex): unknown {
+      return Reflect.get(Duplex.prototype, name, this)
+    },
+    set(this: Duplex, value: unknown) {
+      Object.defineProperty(this, name, { value, writable: true, enumerable: true, configurable: true })
+    }
+  })
 }
