@@ -145,7 +145,7 @@ test('lets the sink send last data after the source is aborted, and then closes'
   }
 })
 
-test('pauses sending while bufferedAmount is high', async (t) => {
+test('pauses sending while bufferedAmount is high, and allows more when each pause empties the buffer', async (t) => {
   type Listener = (event: { code: number; reason: string; data: unknown; error?: unknown }) => void
   const listeners = new Map<string, Listener>()
   const socket = {
@@ -162,21 +162,25 @@ test('pauses sending while bufferedAmount is high', async (t) => {
   }
   const emit = (type: string): void => listeners.get(type)?.({ code: 1000, reason: '', data: null })
   let asked = 0
-  const tenth = deferred<void>()
+  let pulled = deferred<void>()
   const aborted = deferred<Abort>()
   duplexOf(socket).sink((abort, cb) => {
     if (abort) return aborted.resolve(abort)
     asked += 1
-    if (asked === 10) tenth.resolve()
+    pulled.resolve()
     cb(asked > 100 ? true : null, new Uint8Array(limits.batchBytes))
   })
   t.equal(asked, 0, 'before it is open')
   socket.readyState = 1
   emit('open')
-  t.equal(asked, 5, 'it stops above four buffered batches')
-  socket.bufferedAmount = 0
-  await inTime('it went on', tenth.promise)
-  t.equal(asked, 10, 'it stops at the same bound again')
+  const batches = [socket.bufferedAmount / limits.batchBytes]
+  while (batches.length < 4) {
+    socket.bufferedAmount = 0
+    pulled = deferred<void>()
+    await inTime('it went on', pulled.promise)
+    batches.push(socket.bufferedAmount / limits.batchBytes)
+  }
+  t.deepEqual(batches, [2, 3, 5, 5], 'it never goes on above four buffered batches')
   emit('close')
   t.equal(await inTime('upstream was aborted', aborted.promise), true)
 })
