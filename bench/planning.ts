@@ -99,6 +99,8 @@ const servers: readonly Line[] = [
     ours: 'ours',
     others: { NATS: 'NATS', Redis: 'Redis' }
   },
+  ofHub('CPU of a hub for one write that 1,000 peers confirm, with `settled()`', 'a write that all confirm'),
+  ofHub('CPU of a hub while 1,000 peers connect and leave', 'all connect and leave'),
   {
     what: 'Start of the CLI, until its first answer',
     row: 'start',
@@ -218,6 +220,10 @@ const sections = {
   'Private groups and rooms': pubs,
   'Pages and long lists': lists,
   'A social app': social
+}
+
+function ofHub(what: string, part: string): Line {
+  return { what, row: 'hub', unit: 'ms', ours: `ours: ${part}`, others: { 'Socket.IO': `socket.io: ${part}` } }
 }
 
 function ofPub(what: string, unit: string, users: string, part: string): Line {

@@ -48,6 +48,7 @@ const contests: Record<string, Contest> = {
   import: { title: 'First import of the package, in ms of CPU', ours: /^pull-gossip.*/ },
   size: { title: 'What a page loads, in bytes after gzip', ours: /^ours, .*/ },
   peers: { title: 'A server with 1,000 idle peers' },
+  hub: { title: 'A hub with 1,000 peers, in ms of its CPU' },
   query: { title: 'Queries among many counters', derived: / \/ / },
   records: { title: 'Long lists of records', ours: /^our(s| views| timeline's views| timeline)/ }
 }

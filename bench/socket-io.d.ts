@@ -12,6 +12,7 @@ declare module 'socket.io' {
     emit(event: string, ...args: unknown[]): void
     on(event: 'connection', listener: (socket: Socket) => void): void
     on(event: string, listener: (...args: never[]) => void): void
+    timeout(ms: number): { emitWithAck(event: string, ...args: unknown[]): Promise<unknown[]> }
     serverSideEmit(event: string, ...args: unknown[]): void
     serverSideEmitWithAck(event: string, ...args: unknown[]): Promise<unknown[]>
   }

@@ -1,0 +1,78 @@
+/**
+ * Runs a hub that many peers dial, and whose writes all of them confirm. The arguments are the
+ * system and the number of peers.
+ */
+import { EventEmitter, once } from 'node:events'
+import { createServer } from 'node:http'
+import type * as Main from '../../index.js'
+import type * as Codecs from '../../lib/entries/codec.js'
+import type * as Tcp from '../../lib/entries/tcp.js'
+import { built } from '../built.js'
+import { cpuMs, serve } from '../deeds.js'
+import { portOf } from '../loopback.js'
+
+type Hub = {
+  port: number
+  /** Sends a new count to all peers. Resolves with the number of peers that have confirmed it. */
+  write(): Promise<number>
+}
+
+const [system = '', peers = ''] = process.argv.slice(2)
+
+const news = new EventEmitter()
+let ended = 0
+
+function onEnd(): void {
+  ended += 1
+  if (ended === Number(peers)) news.emit('empty')
+}
+
+const hubs: Record<string, () => Promise<Hub>> = {
+  'ours': async () => {
+    const [{ createStore }, { doubleline }, tcp] = await Promise.all([
+      built<typeof Main>('index'),
+      built<typeof Codecs>('codec'),
+      built<typeof Tcp>('tcp')
+    ])
+    const store = createStore({ host: 'hub', limits: { peersMax: Number(peers) } })
+    let accepted = 0
+    const server = tcp.createServer((connection) => {
+      accepted += 1
+      const stream = store.createStream({ id: `connection ${accepted}`, onEnd })
+      stream.sink(doubleline.parse()(connection.source))
+      connection.sink(doubleline.stringify()(stream.source))
+    })
+    return {
+      port: server.listen(0, '127.0.0.1').address()?.port ?? 0,
+      write: async () => {
+        store.counter('calls').increment()
+        return (await store.settled()).length
+      }
+    }
+  },
+  'socket.io': async () => {
+    const http = createServer()
+    const server = new (await import('socket.io')).Server(http)
+    server.on('connection', (socket) => socket.on('disconnect', onEnd))
+    let calls = 0
+    return {
+      port: await portOf(http),
+      write: async () => (await server.timeout(60_000).emitWithAck('calls', calls += 1)).length
+    }
+  }
+}
+
+const hub = await hubs[system]?.() as Hub
+const empty = once(news, 'empty')
+
+const deeds = {
+  port: () => hub.port,
+  cpuMs,
+  write: () => hub.write(),
+  /** Resolves when all peers have left. */
+  empty: () => empty
+}
+
+export type Deeds = typeof deeds
+
+serve(deeds)
