@@ -19,7 +19,7 @@ function testClocks(name: string, settingOf: (seed: number) => Promise<Setting>)
   test(name, slow, async (t) => {
     const seeds = seedsOf(20)
     t.deepEqual(await clockFaults(seeds, settingOf), [], toldOf(seeds))
-    t.teardown(plant([newestEverywhere]))
+    t.teardown(plant(newestEverywhere))
     t.deepEqual(await clockFaults(seeds, settingOf), [], 'also when the newest changes come first')
   })
 }

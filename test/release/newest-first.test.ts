@@ -1,5 +1,6 @@
 /**
- * The option `newestFirst` beside hosts of 0.6.0, which do not know it.
+ * The option `newestFirst` beside hosts of 0.6.0, which do not know it, and beside hosts of 0.10.0,
+ * which ask for it but let no new change overtake.
  */
 import test from 'tape'
 import * as Main from '../../index.js'
@@ -12,7 +13,10 @@ import { Clock } from '../support/clock.js'
 import { lack } from '../support/lack.js'
 import { openRelease } from '../support/released.js'
 
-const { project, why } = openRelease('0.6.0')
+const releases = [
+  { ...openRelease('0.6.0'), options: {} },
+  { ...openRelease('0.10.0'), options: { newestFirst: true } }
+]
 
 type Create = (host: string, options: Partial<Omit<StoreOptions, 'host'>>) => Promise<Store>
 
@@ -25,15 +29,18 @@ function signedStores({ createStore }: typeof Main, { signed }: typeof Signing):
     createStore({ ...options, net, signed: await signed({ keys: person(host).keys, follow: 'all' }) })
 }
 
-/** Connects two stores, and cuts the stream once `reader` has got so many frames. */
-function visit(clock: Clock, reader: Store, peer: Store, frames: number): void {
+/** Connects two stores, and cuts the stream once `reader` has got so many frames. `write` is called before each. */
+function visit(clock: Clock, reader: Store, peer: Store, frames: number, write: (store: Store) => void): void {
   const up = reader.createStream()
   const down = peer.createStream()
   let left = frames
   down.sink(up.source)
   up.sink((abort, done) => {
     left -= 1
-    down.source(left < 0 || abort, done)
+    clock.after(1, () => {
+      write(peer)
+      down.source(left < 0 || abort, done)
+    })
   })
   clock.run(100)
   up.source(true, () => {})
@@ -49,12 +56,16 @@ async function history(seed: number, old: Create, today: Create): Promise<string
   const others = await Promise.all(['a', 'b', 'c'].map((host) => today(host, { ...options, newestFirst: true })))
   others.push(await old('old', options))
   const stores = [hub, ...others].map((store) => store.on('error', () => {}))
-  const count = 600
-  for (let i = 1; i <= count; i += 1) {
-    const store = chance.pick(stores)
-    store.register(`chat/${i}`).write(i)
+  let count = 0
+  const write = (store: Store): void => {
+    count += 1
+    store.register(`chat/${count}`).write(count)
     store.counter('messages').increment()
-    if (chance.odds(0.05)) visit(clock, store, chance.pick(stores.filter((one) => one !== store)), chance.whole(3, 10))
+  }
+  for (let i = 0; i < 450; i += 1) {
+    const store = chance.pick(stores)
+    write(store)
+    if (chance.odds(0.05)) visit(clock, store, chance.pick(stores.filter((one) => one !== store)), chance.whole(3, 10), write)
   }
   for (const store of others) link(store, hub)
   clock.run(5_000)
@@ -62,12 +73,19 @@ async function history(seed: number, old: Create, today: Create): Promise<string
   return stores.filter((store) => !isWhole(store)).map(({ host }) => `${host} lacks writes`)
 }
 
-for (const [sort, creatorOf] of Object.entries({ plain: plainStores, signed: signedStores })) {
-  test(`loses nothing when ${sort} hosts of 0.6.0 relay parts of catch-ups`, { skip: why !== null && lack(why) }, async (t) => {
-    if (project === null) return
-    const old = creatorOf(await project.load<typeof Main>('.'), await project.load<typeof Signing>('./signed'))
-    const seeds = seedsOf(30, 2)
-    t.comment(toldOf(seeds))
-    for (const seed of seeds) t.deepEqual(await history(seed, old, creatorOf(Main, Signing)), [], `seed ${seed}`)
-  })
+for (const { version, project, why, options } of releases) {
+  for (const [sort, creatorOf] of Object.entries({ plain: plainStores, signed: signedStores })) {
+    test(
+      `loses nothing when ${sort} hosts of ${version} relay parts of catch-ups`,
+      { skip: why !== null && lack(why) },
+      async (t) => {
+        if (project === null) return
+        const create = creatorOf(await project.load<typeof Main>('.'), await project.load<typeof Signing>('./signed'))
+        const old: Create = (host, more) => create(host, { ...more, ...options })
+        const seeds = seedsOf(30, 2)
+        t.comment(toldOf(seeds))
+        for (const seed of seeds) t.deepEqual(await history(seed, old, creatorOf(Main, Signing)), [], `seed ${seed}`)
+      }
+    )
+  }
 }

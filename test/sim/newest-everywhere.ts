@@ -1,11 +1,17 @@
 /**
- * Makes every catch-up begin with its newest changes, as if all hosts had the option `newestFirst`.
+ * Makes every catch-up begin with its newest changes, and lets new changes overtake it, as if all
+ * hosts had the option `newestFirst`.
  */
 import { roundsOf } from '../../lib/protocol/sync/newest-first.js'
-import { replace } from './plant.js'
+import { replace, type Patch } from './plant.js'
+
+export const everyPeerWantsNewest = replace('whether the peer wants the newest changes first', () => () => true)
 
 /** The rounds are those of small frames, so that the short logs of random histories get out of order too. */
-export const newestEverywhere = replace('which rounds lead a catch-up', () =>
-  function() {
-    return roundsOf(this['log'], 512)
-  })
+export const newestEverywhere: readonly Patch[] = [
+  everyPeerWantsNewest,
+  replace('which rounds lead a catch-up', () =>
+    function() {
+      return roundsOf(this['log'], 512)
+    })
+]

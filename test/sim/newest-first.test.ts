@@ -1,5 +1,5 @@
 /**
- * Plays each sort of random history with catch-ups that begin with the newest changes.
+ * Plays each sort of random history with catch-ups that begin with the newest changes, and that new changes overtake.
  */
 import test from 'tape'
 import { play as clientHistory } from '../client/history.js'
@@ -52,7 +52,7 @@ function faultsOf(error: unknown): string[] {
 
 for (const [name, history] of Object.entries(sorts)) {
   test(`passes the histories of ${name} when the newest changes come first`, slow, async (t) => {
-    t.teardown(plant([newestEverywhere]))
+    t.teardown(plant(newestEverywhere))
     const seeds = seedsOf(30)
     t.comment(toldOf(seeds))
     for (const seed of seeds) t.deepEqual(await history(seed), [], `seed ${seed}`)

@@ -18,11 +18,11 @@ type Step = { bytes: number; count: number; hasNewest: boolean; isCoherent: bool
 export class Chat {
   readonly clock = this.club?.clock ?? new Clock()
   readonly pub = this.club?.pub() ?? this.host('pub')
-  readonly #writers: Store[]
+  readonly writers: Store[]
   readonly #names: string[] = []
 
   constructor(private readonly sort: Sort, writers: number, readonly club?: Club) {
-    this.#writers = Array.from({ length: writers }, (_, i) => this.host(`writer${i}`))
+    this.writers = Array.from({ length: writers }, (_, i) => this.host(`writer${i}`))
   }
 
   static async open(sort: Sort, writers: number): Promise<Chat> {
@@ -37,10 +37,10 @@ export class Chat {
   /** Writes messages, which reach the pub after each `turnMessages`. Overwritten writes leave gaps among the seqs. */
   talk(count: number, { turnMessages = 20, overwriteEvery = 5 } = {}): void {
     const chance = new Chance(1)
-    for (const writer of this.#writers) join(writer.createStream({ receive: false }), this.pub.createStream())
+    for (const writer of this.writers) join(writer.createStream({ receive: false }), this.pub.createStream())
     this.clock.run(10)
     for (let i = 1; i <= count; i += 1) {
-      const writer = chance.pick(this.#writers)
+      const writer = chance.pick(this.writers)
       this.#names.push(`chat/${i}`)
       writer.register(`chat/${i}`).write('a message of some words '.repeat(4))
       if (i % overwriteEvery === 0) writer.register('read').write(i)
@@ -49,8 +49,8 @@ export class Chat {
     this.clock.run(500)
   }
 
-  /** Connects a reader to the pub, and cuts the stream after `framesMax` frames of changes. */
-  join(reader: Store, framesMax = Infinity): Step[] {
+  /** Connects a reader to the pub, and cuts the stream after `framesMax` frames of changes. `onStep` is called after each. */
+  join(reader: Store, framesMax = Infinity, onStep: (step: Step, frames: number) => void = () => {}): Step[] {
     const steps: Step[] = []
     const up = reader.createStream({ host: this.pub.host })
     const down = this.pub.createStream()
@@ -58,7 +58,10 @@ export class Chat {
     let bytes = 0
     const watch = pull.asyncMap((frame: unknown, done: (error: Error | null, frame?: unknown) => void) => {
       this.clock.after(1, () => {
-        if (hasChanges) steps.push(this.#stepOf(reader, bytes))
+        if (hasChanges) {
+          const step = this.#stepOf(reader, bytes)
+          onStep(step, steps.push(step))
+        }
         hasChanges = Array.isArray(frame) && 'c' in frame[0]
         if (hasChanges) bytes += JSON.stringify(frame).length
         if (steps.length < framesMax) done(null, frame)
@@ -92,7 +95,32 @@ export function repeatsAfterCuts(overwriteEvery: number, framesMax: number): num
   return isWhole() ? reader.statistics().duplicates : Infinity
 }
 
-/** Of 300 events between messages: what a listening host hears, and what an idle one keeps. Both have space for 20. */
+/** A writer of 600 messages sets a flag during a reader's first sync. Returns how many of them arrive before the flag. */
+export function messagesBeforeFlag(chat: Chat, newestFirst: boolean): number {
+  chat.talk(600)
+  const reader = chat.host('reader', { newestFirst })
+  const counts: number[] = []
+  chat.join(reader, Infinity, ({ count }, frames) => {
+    if (frames === 2) chat.writers[0]?.register('done').write(true)
+    if (reader.register('done').value === true) counts.push(count)
+  })
+  return counts[0] ?? Infinity
+}
+
+/** Returns how many frames a first sync of 600 messages takes, while so many writes follow each of the first 60 frames. */
+export function framesOfSync(writes: number): number {
+  const chat = new Chat('plain', 1)
+  chat.talk(600)
+  const steps = chat.join(chat.host('reader', { newestFirst: true }), 60, (_, frames) => {
+    for (let i = 0; i < writes; i += 1) chat.pub.register(`new/${frames}/${i}`).write('x'.repeat(10_000))
+  })
+  return steps.findIndex(({ count }) => count === 600) + 1 || Infinity
+}
+
+/**
+ * Of 310 events between messages: what a listening host hears, and what an idle one keeps. Both have
+ * space for 20, and five of the events are emitted during the first sync of each.
+ */
 export function eventsAfterJoin(chat: Chat): { heard: unknown[]; kept: unknown[] } {
   const { clock, club } = chat
   const coreOf = (host: string, bufferMax: number) =>
@@ -121,6 +149,11 @@ export function eventsAfterJoin(chat: Chat): { heard: unknown[]; kept: unknown[]
   const listener = coreOf('listener', 20)
   const idle = coreOf('idle', 20)
   const heard = listen(listener)
-  for (const gossip of [listener, idle]) chat.join(createStore({ gossip }))
+  let next = 300
+  for (const gossip of [listener, idle]) {
+    chat.join(createStore({ gossip }), Infinity, (_, frames) => {
+      if (frames <= 5) bus.emit('tick', next++)
+    })
+  }
   return { heard, kept: listen(idle) }
 }

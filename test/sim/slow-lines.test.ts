@@ -4,6 +4,7 @@
 import test from 'tape'
 import { minute, second } from '../promises/world/time.js'
 import { slow } from '../support/slow.js'
+import { freshWrites } from './lines/fresh-writes.js'
 import { play, type Play } from './lines/scene.js'
 import { client, foreign, group, node, page, piped, rooms, signed, webSocketNode, type Setup } from './lines/setups.js'
 import { missesOf, situations, type Situation } from './lines/situations.js'
@@ -30,6 +31,20 @@ for (const { name, patches, foundBy } of lineMutations) {
       t.ok(miss, `${situation.name}, in ${setup.name}: ${miss}`)
     }
   })
+}
+
+/** What remains of a new write's wait is the data in the buffers: 64 kB take 2 s. A room also holds its next frame. */
+const freshWaits: [Setup[], number][] = [[[piped, signed, node, page], 3.5 * second], [[rooms, group], 5 * second]]
+
+for (const [setups, ms] of freshWaits) {
+  for (const setup of setups) {
+    test(`brings most new writes within ${ms} ms during a first sync with newestFirst, in ${setup.name}`, slow, async (t) => {
+      const { waitsMs, factor } = await freshWrites(setup)
+      const medianMs = waitsMs[waitsMs.length >> 1] ?? Infinity
+      t.ok(medianMs <= ms && Math.max(...waitsMs) <= 2 * ms, `they wait ${waitsMs.map(Math.round).join(', ')} ms`)
+      t.ok(factor <= 1.1, `the sync takes ${factor.toFixed(2)} times what the line needs`)
+    })
+  }
 }
 
 /** The longest time from the death of a line to the next dial. It dies during a sync, or between two pings. */

@@ -38,6 +38,14 @@ export function canLead({ part, expire }: Change): boolean {
   return part === '' || expire === null
 }
 
+/**
+ * Whether an author is the peer itself. Its changes keep their order, because a peer with an old
+ * journal tells from that order which ones it has lost (lives/echoes.ts).
+ */
+export function isPeersOwn({ host, life }: Author, peer: Pick<Author, 'host' | 'life'> | null): boolean {
+  return host === peer?.host && life === peer.life
+}
+
 export function roundsOf(log: Log, batchBytes: number): Round[] {
   return factors.flatMap((factor): Round[] => {
     const count = factor * batchBytes / bytesPerChange

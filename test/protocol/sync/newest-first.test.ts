@@ -3,7 +3,8 @@
  */
 import test from 'tape'
 import { slow } from '../../support/slow.js'
-import { Chat, eventsAfterJoin, repeatsAfterCuts, sorts } from '../../sim/newest-stories.js'
+import { namesThatOvertake } from '../../sim/frame-stories.js'
+import { Chat, eventsAfterJoin, framesOfSync, messagesBeforeFlag, repeatsAfterCuts, sorts } from '../../sim/newest-stories.js'
 
 /** One full frame of these messages has just over 60 kB. */
 function hasNewestEarly(steps: ReturnType<Chat['join']>): boolean {
@@ -21,6 +22,47 @@ for (const sort of sorts) {
     t.deepEqual([steps.at(-1)?.count, reader.coherent, reader.statistics().duplicates], [1_800, true, 0])
   })
 }
+
+for (const sort of sorts) {
+  test(`gets a new write before the rest of its first sync, in a ${sort} store`, slow, async (t) => {
+    const count = messagesBeforeFlag(await Chat.open(sort, 1), true)
+    t.ok(count < 300, `after ${count} of 600 messages`)
+  })
+}
+
+test('gets a new write after all earlier ones of its writer without the option', (t) => {
+  t.equal(messagesBeforeFlag(new Chat('plain', 1), false), 600)
+  t.end()
+})
+
+test('gets its own changes only in their order, by which it notices an old journal', (t) => {
+  t.deepEqual(namesThatOvertake(), ['of another'])
+  t.end()
+})
+
+test('gives the first sync every second frame when new writes fill the line', (t) => {
+  const [quiet, busy] = [framesOfSync(0), framesOfSync(10)]
+  t.ok(quiet < 30 && busy <= 2 * quiet, `${busy} frames instead of ${quiet}`)
+  t.end()
+})
+
+test('confirms nothing when only a new write has arrived, and sends the rest after a reconnect', async (t) => {
+  const chat = new Chat('plain', 0)
+  const { pub, clock } = chat
+  for (let i = 0; i < 600; i += 1) pub.register(`note/${i}`).write('x'.repeat(100))
+  const reader = chat.host('reader', { newestFirst: true, limits: { haveMs: 1 } })
+  let outcomes: Promise<PromiseSettledResult<unknown>[]> = Promise.resolve([])
+  chat.join(reader, 8, (_, frames) => {
+    if (frames !== 2) return
+    pub.register('done').write(true)
+    outcomes = Promise.allSettled([pub.settled({ timeoutMs: 100 }), reader.ready({ timeoutMs: 100 })])
+  })
+  clock.run(1_000)
+  t.deepEqual([reader.register('done').value, reader.coherent], [true, false])
+  t.deepEqual((await outcomes).map(({ status }) => status), ['rejected', 'rejected'])
+  chat.join(reader)
+  t.deepEqual([reader.names().length, reader.coherent], [601, true])
+})
 
 test('gets the oldest changes first without the option', async (t) => {
   const chat = await Chat.open('plain', 1)
@@ -53,7 +95,7 @@ test('gets every change once when its sessions are cut', slow, (t) => {
 for (const sort of ['plain', 'private'] as const) {
   test(`keeps the latest events in order when more arrive than fit, in a ${sort} store`, slow, async (t) => {
     const { heard, kept } = eventsAfterJoin(await Chat.open(sort, 0))
-    const all = Array.from({ length: 300 }, (_, i) => i)
+    const all = Array.from({ length: 310 }, (_, i) => i)
     t.deepEqual(heard, all)
     t.deepEqual(kept, all.slice(-20))
   })

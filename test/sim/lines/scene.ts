@@ -18,6 +18,8 @@ export type Scene = {
   isUpload?: boolean
   /** The time between two resets of all connections. Default: no resets. */
   cutMs?: number
+  /** The option of all stores. Default: false. */
+  newestFirst?: boolean
 }
 
 /** Conditions are checked at this interval. */
@@ -117,7 +119,7 @@ function replaceGlobals({ clock }: WorldTime, chance: Chance): () => void {
 
 /** Sets a scene up, and resolves with the result of `watch`, which advances the time. */
 export async function play<Result>(setup: Setup, given: Scene, watch: (play: Play) => Promise<Result>): Promise<Result> {
-  const scene = { notes: 400, size: 250, devices: 1, isUpload: false, cutMs: Infinity, ...given }
+  const scene = { notes: 400, size: 250, devices: 1, isUpload: false, cutMs: Infinity, newestFirst: false, ...given }
   const [time, chance] = [new WorldTime(), new Chance(1)]
   const line = new Line(time.clock, scene.kbit)
   const limits = scene.size > 16_000 ? { bodyBytesMax: scene.size + 100 } : {}
@@ -125,11 +127,12 @@ export async function play<Result>(setup: Setup, given: Scene, watch: (play: Pla
   await Promise.resolve()
   const restore = replaceGlobals(time, chance)
   try {
+    const { isUpload, newestFirst } = scene
     const ends = await time.wait(
-      Promise.resolve(setup.start({ time, line, random: () => chance.next(), limits, isUpload: scene.isUpload }))
+      Promise.resolve(setup.start({ time, line, random: () => chance.next(), limits, isUpload, newestFirst }))
     )
     const devices = await time.wait(Promise.all(Array.from({ length: scene.devices }, async (_, i) => ends.device(`device${i}`))))
-    const writer = scene.isUpload ? devices[0] as Device : ends.server
+    const writer = isUpload ? devices[0] as Device : ends.server
     for (let i = 0; i < scene.notes; i += 1) writer.write(`note/${i}`, 'x'.repeat(scene.size))
     await time.run(2 * second)
     return await watch(new Play(setup, scene, time, line, ends.server, devices))

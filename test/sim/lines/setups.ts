@@ -28,8 +28,15 @@ import { join } from '../../support/stores.js'
 import { SimWebSocket, tcp, webSocket, type Carrier } from './carriers.js'
 import type { Line } from './line.js'
 
-/** `limits` are for the one scene that needs larger values. */
-export type Stage = { time: WorldTime; line: Line; random: () => number; limits: { bodyBytesMax?: number }; isUpload: boolean }
+export type Stage = {
+  time: WorldTime
+  line: Line
+  random: () => number
+  /** For the one scene that needs larger values. */
+  limits: { bodyBytesMax?: number }
+  isUpload: boolean
+  newestFirst: boolean
+}
 
 export type End = {
   write(name: string, value: string): void
@@ -61,8 +68,8 @@ const redialMs = 1_000
 
 const uri = 'sim://server'
 
-function optionsOf({ time, random, limits }: Stage) {
-  return { time: time.clock, now: time.date, random, limits }
+function optionsOf({ time, random, limits, newestFirst }: Stage) {
+  return { time: time.clock, now: time.date, random, limits, newestFirst }
 }
 
 /** The names of a signed store begin with their writer's identity. */
@@ -212,9 +219,10 @@ export const client: Setup = {
   }
 }
 
-function roomsOf(stage: Stage, host: string, options: RoomOptions = { limits: stage.limits }): Promise<Rooms> {
-  const { limits: _, ...common } = optionsOf(stage)
-  return createRooms({ host, ...common, journal: journalsInMemory(stage.time.clock), options: () => options })
+function roomsOf(stage: Stage, host: string, options?: RoomOptions): Promise<Rooms> {
+  const { limits, newestFirst, ...common } = optionsOf(stage)
+  const journal = journalsInMemory(stage.time.clock)
+  return createRooms({ host, ...common, journal, options: () => options ?? { limits, newestFirst } })
 }
 
 function transportsTo(pub: Rooms, line: Line): { sim: Transport } {
@@ -247,7 +255,7 @@ export const group: Setup = {
   name: 'a group',
   bytesOf: boxBytes,
   async start(stage) {
-    const { time, time: { clock }, random } = stage
+    const { time, time: { clock }, random, newestFirst } = stage
     const [room = ''] = await modes.group.rooms(1)
     const pub = await roomsOf(stage, 'pub', await modes.group.optionsOf('pub', 'pub', room))
     const ann = await roomsOf(stage, 'ann', await modes.group.optionsOf('ann', 'user', room))
@@ -257,7 +265,7 @@ export const group: Setup = {
       server: endOf(await ann.open(room)),
       async device(host) {
         const { connect, dial } = delayedAddress(uri)
-        const options = { host, time: clock, now: time.date, random, connect, transports }
+        const options = { host, time: clock, now: time.date, random, connect, transports, options: () => ({ newestFirst }) }
         const groups = new Groups(deviceWith([room], time), options)
         await groups.start()
         groups.status.subscribe(ignore)
