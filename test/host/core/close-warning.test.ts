@@ -58,6 +58,10 @@ const losses: Record<string, [prepare: (store: Store) => () => void, cause: RegE
     const peer = new FakePeer(store.createStream())
     return () => peer.stop(refused)
   }, /ECONNREFUSED/],
+  'the last stream has found no server': [(store) => {
+    new FakePeer(store.createStream({ onEnd() {} })).stop(refused)
+    return () => {}
+  }, /not connected.*ECONNREFUSED/],
   'the connection breaks meanwhile': [(store) => {
     const peer = new FakePeer(store.createStream()).hello('server')
     return () => peer.stop(new Error('the cable was pulled'))
