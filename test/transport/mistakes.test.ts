@@ -7,7 +7,7 @@ import net, { type AddressInfo } from 'node:net'
 import { once } from 'node:events'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
-import { createStore, type Store, type StoreOptions } from '../../index.js'
+import { createBus, createStore, type Store, type StoreOptions } from '../../index.js'
 import { doubleline } from '../../lib/entries/codec.js'
 import { connect, createServer, type Connection } from '../../lib/entries/tcp.js'
 import { until } from '../support/deadline.js'
@@ -116,7 +116,10 @@ test('throws with the remedy when a socket of Node, an uncalled codec or a used 
 
 test('throws with the remedy when a store, a bus, or the first argument of a callback is piped', (t) => {
   const store = storeOf(t, 'client')
-  t.throws(() => pipe(store, stringify()), /ERR_OPTION.*createStream\(\)/)
+  for (const host of [store, createBus({ host: 'bus' })]) {
+    t.throws(() => pipe(host, stringify()), /ERR_OPTION.*createStream\(\)/)
+    t.throws(() => pipe(pull.empty(), parse(), host), /ERR_OPTION.*createStream\(\)/)
+  }
   t.throws(() => pipe(null, parse()), /ERR_OPTION.*\(error, tcp\)/)
   t.end()
 })

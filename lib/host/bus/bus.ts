@@ -15,6 +15,7 @@ import { TopicChannel } from './topic-channel.js'
 import type { PeerView } from '../core/peer-view.js'
 import { Listeners } from '../../base/emitter.js'
 import type { Doubt } from '../core/coherence.js'
+import { pipedHost } from '../../base/failures.js'
 import type { Json } from '../../base/json.js'
 import { argsOf } from '../../protocol/kinds/event.js'
 import type { Duplex } from '../../base/pull.js'
@@ -185,6 +186,11 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
    */
   peers(): PeerView[] {
     return this.core.peers()
+  }
+
+  /** @internal `pull` calls this if the user pipes this object instead of its stream. */
+  sink(): never {
+    throw pipedHost()
   }
 
   /** Like `createStream({ ...options, id })`. */
