@@ -8,7 +8,8 @@
  * 3. The host's state is copied in the turn that builds a complete batch, and the image's key follows
  *    that batch directly. So the image says what the journal says up to the key.
  * 4. A compaction first removes the image, and drops its key. Deleted values leave with it.
- * 5. No failure of an image reaches the store. Only `debug` hears of it.
+ * 5. No failure of an image reaches the store. `debug` hears of each, and the operator of those
+ *    that need action.
  * 6. An image must not end a process that would run without it: none is written when memory is short
  *    (memory.ts), or after a crash during an image (crashes.ts).
  */
@@ -30,7 +31,7 @@ import { Draft, removeQuietly } from './draft.js'
 import type { Scope } from './encode-keys.js'
 import { crcOfRange, hasSerializer, imageName, ImageReader, partName, type Content, type Tie } from './image-file.js'
 import { loadImage } from './load.js'
-import { whyShort, type Memory } from './memory.js'
+import { memoryAdvice, whyShort, type Memory } from './memory.js'
 import type { Extent, Schedule } from './schedule.js'
 import type { Shortcuts } from './shortcuts.js'
 import { stillOf } from './still.js'
@@ -46,7 +47,7 @@ export type ImageKeeperOptions = {
   schedule: Schedule
   /** Measures the process. Default: there is always enough. */
   memory?: () => Memory
-  /** Called with the reason if no process writes an image until the operator acts. */
+  /** Called once for each cause that the operator can remove: a lack of memory or disk space, or crashes. */
   onOff?: (reason: string) => void
 }
 
@@ -73,6 +74,8 @@ export class ImageKeeper implements Images {
   #whyBarred: string | null = null
   #bytesUntilSpaceCheck = 0
   #isClosing = false
+  /** What the operator was told is short. */
+  readonly #shortages = new Set<'disk' | 'memory'>()
 
   constructor(private readonly disk: Disk, private readonly options: ImageKeeperOptions) {
     options.schedule.onWake = () => this.#review()
@@ -293,18 +296,29 @@ export class ImageKeeper implements Images {
     if (this.#whyBarred !== null) return this.#whyBarred
     if (!hasSerializer()) return 'this runtime lacks v8.Serializer'
     // A compaction must still fit beside the image.
-    if (!this.#hasSpace(2 * extent.bytes + 2 * spaceCheckBytes)) return 'the disk is nearly full'
-    return this.#whyShort(extent)
+    const bytes = 2 * extent.bytes + 2 * spaceCheckBytes
+    if (this.#hasSpace(bytes)) return this.#whyShort(extent)
+    const reason = 'the disk is nearly full'
+    this.#warnOnce('disk', `${reason}. Keep ${Math.ceil(bytes / 2 ** 20)} MB free`)
+    return reason
   }
 
   #whyShort(extent: Extent | null): string | null {
     try {
       const memory = this.options.memory?.()
-      return memory === undefined ? null : whyShort(memory, extent)
+      const reason = memory === undefined ? null : whyShort(memory, extent)
+      if (reason !== null) this.#warnOnce('memory', `${reason}. ${memoryAdvice}`)
+      return reason
     } catch (error) {
       // On Linux this reads files, which fails when connections use all descriptors.
       return `the memory cannot be measured: ${reasonOf(error)}`
     }
+  }
+
+  #warnOnce(shortage: 'disk' | 'memory', text: string): void {
+    if (this.#shortages.has(shortage)) return
+    this.#shortages.add(shortage)
+    this.options.onOff?.(text)
   }
 
   get #writer(): JournalWriter | null {

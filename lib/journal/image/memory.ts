@@ -2,6 +2,8 @@
  * Decides whether the process has the memory to write an image. Running out of it cannot be caught:
  * V8 aborts at the limit of its heap, and the system kills a container at its own.
  */
+import { readFileSync } from 'node:fs'
+import { totalmem } from 'node:os'
 import type { Extent } from './schedule.js'
 
 type Use = { readonly bytes: number; readonly bytesMax: number }
@@ -19,6 +21,8 @@ const [heapBytesPerEntry, otherBytesPerEntry] = [56, 32]
 
 /** Frames that were written wait for the garbage collector, up to this size. */
 const garbageBytesMax = 64 * mb
+
+export const memoryAdvice = "Raise that limit (the heap's with --max-old-space-size), or turn the image off"
 
 /**
  * Says which limit is too near for an image, or returns null. Pass the extent of an image that is
@@ -40,17 +44,51 @@ function whyOver(what: string, { bytes, bytesMax }: Use, need: number, shareMax:
 export function measureMemory(): Memory {
   const { used_heap_size: bytes, heap_size_limit: limit } = process.getBuiltinModule('node:v8').getHeapStatistics()
   // `process.availableMemory` would count the system's cache of the journal as used. Other runtimes may lack either.
-  const containerMax = (process as Partial<NodeJS.Process>).constrainedMemory?.() || Infinity
+  const constrained = (process as Partial<NodeJS.Process>).constrainedMemory?.() || Infinity
   return {
-    heap: { bytes, bytesMax: oldSpaceMax(limit) },
-    container: { bytes: process.memoryUsage.rss(), bytesMax: containerMax }
+    heap: { bytes, bytesMax: oldSpaceMax(limit, constrained) },
+    container: { bytes: process.memoryUsage.rss(), bytesMax: hardLimitOf(constrained) }
   }
 }
 
-/** V8 reports only one limit, which includes up to 192 MB that lasting objects cannot use. */
-function oldSpaceMax(heapLimit: number): number {
-  const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ')
-  const flagMb = Number([...flags.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1])
-  const givenMb = flagMb || process.getBuiltinModule('node:worker_threads').resourceLimits.maxOldGenerationSizeMb
-  return givenMb ? Math.min(heapLimit, givenMb * mb) : heapLimit - Math.min(192 * mb, heapLimit / 4)
+/** Under cgroup v1, Node reports the soft limit if that is lower. A process may exceed it without harm. */
+function hardLimitOf(constrained: number): number {
+  if (constrained === Infinity) return constrained
+  const own = /^\d+:memory:(.*)$/m.exec(textOf('/proc/self/cgroup'))?.[1] ?? ''
+  // A container sees its own group at the top.
+  for (const group of [own, '']) {
+    const limitOf = (name: string): number => Number(textOf(`/sys/fs/cgroup/memory${group}/memory.${name}_in_bytes`))
+    if (limitOf('soft_limit') === constrained) return limitOf('limit') || constrained
+  }
+  return constrained
+}
+
+function textOf(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch {
+    return ''
+  }
+}
+
+/**
+ * Returns how much of the heap lasting objects may use. V8 reports only the sum of that limit and
+ * the young generation's, so this repeats how Node and V8 choose it.
+ */
+function oldSpaceMax(heapLimit: number, constrained: number): number {
+  const memory = Math.min(totalmem(), constrained)
+  const given = memory * flagOf('max-old-space-size-percentage') / 100 || mb * flagOf('max-old-space-size') ||
+    mb * (process.getBuiltinModule('node:worker_threads').resourceLimits.maxOldGenerationSizeMb ?? 0)
+  if (given > 0) return Math.min(heapLimit, given)
+  // The young generation is three semi-spaces, which have 64 MB at most by default.
+  const youngMax = 3 * mb * (flagOf('max-semi-space-size') || 64)
+  const usual = Math.min(Math.max(memory / 2, 256 * mb), (memory < 15_360 * mb ? 2_048 : 4_096) * mb)
+  // A heap below the usual size was set in another way, or belongs to a 32-bit system.
+  return Math.max(heapLimit - youngMax, usual < heapLimit ? usual : 0.75 * heapLimit)
+}
+
+/** Returns the number of one of Node's flags, or NaN. */
+function flagOf(name: string): number {
+  const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ').replaceAll('_', '-')
+  return Number([...flags.matchAll(new RegExp(`--${name}[= ]([\\d.]+)`, 'g'))].at(-1)?.[1])
 }

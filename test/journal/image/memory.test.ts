@@ -2,6 +2,9 @@
  * Holds that an image ends no process that would run without it.
  */
 import { spawnSync } from 'node:child_process'
+import fs from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
+import os from 'node:os'
 import { mock } from 'node:test'
 import v8 from 'node:v8'
 import test from 'tape'
@@ -26,11 +29,15 @@ function filesOf({ disk }: Machine): string[] {
 }
 
 for (const [what, bytesMax] of [['heap', 80 * mb], ['container', 90 * mb]] as const) {
-  test(`no image is begun, and debug says why, until it fits under the limit of the ${what}`, async (t) => {
+  test(`no image is begun, and one warning says why, until it fits under the limit of the ${what}`, async (t) => {
     const machine = new Machine()
     const use = { bytes: bytesMax, bytesMax: 100 * mb }
-    const store = await start(machine, { memory: (): Memory => ({ heap: plenty, container: plenty, [what]: use }) })
+    const warnings: string[] = []
+    const memory = (): Memory => ({ heap: plenty, container: plenty, [what]: use })
+    const store = await start(machine, { memory, onOff: (reason) => warnings.push(reason) })
     await machine.writeImage()
+    await machine.writeImage()
+    t.deepEqual(warnings.map((text) => text.includes(`the ${what}'s memory limit`)), [true])
     t.match(machine.said.at(-1) ?? '', new RegExp(`^wrote no image.*the ${what}'s memory limit is near: \\d+ of 100 MB`))
     t.deepEqual(filesOf(machine), [])
     use.bytes -= mb
@@ -38,6 +45,19 @@ for (const [what, bytesMax] of [['heap', 80 * mb], ['container', 90 * mb]] as co
     t.deepEqual([filesOf(machine), store.counter('n0').value], [[imageName], 1])
   })
 }
+
+test('no image is begun, and one warning says why, until the disk has room for it', async (t) => {
+  const machine = new Machine()
+  const warnings: string[] = []
+  await start(machine, { onOff: (reason) => warnings.push(reason) })
+  Object.assign(machine.disk, { free: () => 100_000 })
+  await machine.writeImage()
+  await machine.writeImage()
+  t.deepEqual([filesOf(machine), warnings.map((text) => /disk is nearly full.* 1 MB/.test(text))], [[], [true]])
+  Object.assign(machine.disk, { free: () => mb })
+  await machine.writeImage()
+  t.deepEqual([filesOf(machine), warnings.length], [[imageName], 1])
+})
 
 test('an image is given up when the memory gets short while it is written', async (t) => {
   const machine = new Machine()
@@ -122,5 +142,59 @@ test("the heap's limit leaves out the young generation, whether a flag or NODE_O
       }).stdout
     )
   t.deepEqual([limitWith('--max-old-space-size=90'), limitWith('--max-old-space-size=90', '--max_old_space_size=80')], [90, 80])
+  t.end()
+})
+
+type Reported = { constrainedMb: number; machineMb?: number; heapMb?: number; flags?: string; files?: Record<string, string> }
+
+/** Returns the limits in MB that a process finds when the system and Node report these. */
+function limitsWith({ constrainedMb, machineMb = 65_536, heapMb = 259, flags = '', files = {} }: Reported) {
+  const { env } = process
+  const statistics = { ...v8.getHeapStatistics(), heap_size_limit: heapMb * mb }
+  const mocks = [
+    mock.method(process, 'constrainedMemory', () => constrainedMb * mb),
+    mock.method(os, 'totalmem', () => machineMb * mb),
+    mock.method(v8, 'getHeapStatistics', () => statistics),
+    mock.method(fs, 'readFileSync', (path: string) => files[path] ?? fs.openSync('', 'r'))
+  ]
+  const execArgv = process.execArgv.splice(0)
+  process.env = { NODE_OPTIONS: flags }
+  syncBuiltinESMExports()
+  try {
+    const { heap, container } = measureMemory()
+    return { heap: heap.bytesMax / mb, container: container.bytesMax / mb }
+  } finally {
+    process.env = env
+    process.execArgv.push(...execArgv)
+    for (const one of mocks) one.mock.restore()
+    syncBuiltinESMExports()
+  }
+}
+
+test("the container's limit is the hard one when Node reports the soft limit of cgroup v1", (t) => {
+  for (const visible of ['/docker/a', '']) {
+    const files = {
+      '/proc/self/cgroup': '5:cpu:/\n4:memory:/docker/a\n0::/\n',
+      [`/sys/fs/cgroup/memory${visible}/memory.soft_limit_in_bytes`]: `${128 * mb}\n`,
+      [`/sys/fs/cgroup/memory${visible}/memory.limit_in_bytes`]: `${2_048 * mb}\n`
+    }
+    t.deepEqual(limitsWith({ constrainedMb: 128, files }), { heap: 256, container: 2_048 })
+  }
+  t.end()
+})
+
+test("the heap's limit is V8's own in a small container or machine", (t) => {
+  // `heapMb` is what Node 20, 22 or 26 reports there.
+  const cases: [Reported, number][] = [
+    [{ constrainedMb: 256, heapMb: 259 }, 256],
+    [{ constrainedMb: 512, heapMb: 268 }, 256],
+    [{ constrainedMb: 1_024, heapMb: 524 }, 512],
+    [{ constrainedMb: 0, machineMb: 1_024, heapMb: 536 }, 512],
+    [{ constrainedMb: 8_192, heapMb: 2_096 }, 2_048],
+    [{ constrainedMb: 0, heapMb: 4_144 }, 4_096],
+    [{ constrainedMb: 512, heapMb: 640, flags: '--max-semi-space-size=128' }, 256],
+    [{ constrainedMb: 512, heapMb: 396, flags: '--max-old-space-size-percentage=75' }, 384]
+  ]
+  for (const [reported, expected] of cases) t.equal(limitsWith(reported).heap, expected, JSON.stringify(reported))
   t.end()
 })
