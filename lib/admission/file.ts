@@ -70,7 +70,7 @@ export class AdmissionFile implements AdmissionStorage {
   }
 
   async #write(file: FileHandle, index: number, record: string): Promise<void> {
-    if (index === 0) adopt(file.fd, this.#folder)
+    if (index === 0) adopt(file.fd, this.#path)
     await file.appendFile(`\n${lineOf(index, record)}\n`)
     await file.sync()
   }

@@ -11,7 +11,7 @@ import { checkKeys } from '../base/option-rules.js'
 import { realTime } from '../base/time.js'
 import { journalName } from './file/disk.js'
 import { FileJournal } from './file/file.js'
-import { Folder, makeFolder } from './file/folder.js'
+import { Folder, type CreateFile, makeFolder } from './file/folder.js'
 import { Lock } from './file/lock.js'
 import { bootOf } from './file/owner.js'
 import { hasTilde, withHome } from './home.js'
@@ -76,13 +76,13 @@ export async function openJournal(folder: string, options: JournalOptions = {}):
 export type Locked = { journal: Journal; lock: Lock; folder: string }
 
 /**
- * `openJournal` for a caller that keeps more files under the journal's lock. With `modelFolder`,
- * the journal gets the owner and mode of the one in that folder.
+ * `openJournal` for a caller that keeps more files under the journal's lock. If the folder has no
+ * journal yet, `createFirst` creates its file, and so chooses its owner and mode.
  *
  * @internal
  */
-export async function openLocked(folder: string, options: JournalOptions, modelFolder?: string): Promise<Locked> {
-  const opening = open(folder, options, modelFolder)
+export async function openLocked(folder: string, options: JournalOptions, createFirst?: CreateFile): Promise<Locked> {
+  const opening = open(folder, options, createFirst)
   let step = opening.next()
   for (; step.done !== true; step = opening.next()) {
     const ms = step.value
@@ -104,7 +104,7 @@ export function journalIn(folder: string, options: JournalOptions = {}): Journal
 }
 
 /** Opens a journal. Yields the milliseconds that the caller must wait before the next step. */
-function* open(given: string, options: JournalOptions, modelFolder?: string): Generator<number, Locked, undefined> {
+function* open(given: string, options: JournalOptions, createFirst?: CreateFile): Generator<number, Locked, undefined> {
   checkKeys(options, ['durable', 'image', 'limits', 'waitMs'], 'openJournal')
   const { durable = 'batch', image = true, limits, waitMs = waitMsDefault } = options
   if (typeof given !== 'string' || given === '') {
@@ -129,7 +129,7 @@ function* open(given: string, options: JournalOptions, modelFolder?: string): Ge
     const lock = yield* Lock.take(folder, waitMs)
     try {
       warnOfDanglingLink(join(folder, journalName))
-      const disk = new Folder(folder, modelFolder)
+      const disk = new Folder(folder, createFirst)
       const images = new ImageKeeper(disk, {
         isOn: image,
         build: sourcesHash(),

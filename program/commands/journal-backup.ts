@@ -4,15 +4,18 @@
  * Each file only grows or is replaced whole, so any copy of it is valid. But a plain copy of the
  * folder misses a room that is renamed meanwhile. So this lists the rooms again until none has left.
  */
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
-import { open, writeFile } from 'node:fs/promises'
+import { appendFile, closeSync, existsSync, fsync, readdirSync, renameSync, rmSync, statSync } from 'node:fs'
+import { open } from 'node:fs/promises'
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
+import { promisify } from 'node:util'
 import { admissionFileName } from '../../lib/admission/file.js'
-import { adopt, handOverFolder } from '../../lib/journal/file/access.js'
+import { createCopy, createCopyFolder } from '../../lib/journal/file/access.js'
 import { Folder, makeFolder } from '../../lib/journal/file/folder.js'
 import { retryHeld } from '../../lib/journal/file/held.js'
 import { exits, Failure, messageOf } from '../common/failure.js'
 import { noJournalError } from './journal-store.js'
+
+const [append, sync] = [promisify(appendFile), promisify(fsync)]
 
 /** A later pass copies only the index and new files, so it is short. */
 const passesMax = 100
@@ -29,7 +32,7 @@ export async function backUpJournal(folder: string, { to }: { to: string }): Pro
   const part = `${resolve(to)}.${Math.random().toString(36).slice(2, 8)}.part`
   try {
     makeFolder(dirname(part))
-    createFolder(part, statSync(folder).mode | 0o700)
+    createFolder(part, folder, statSync(folder).mode)
     // The catalog of `createGroups` comes first, because it must never be ahead of the rooms.
     if (existsSync(join(folder, 'groups', 'journal'))) await copyCatalog(join(folder, 'groups'), join(part, 'groups'))
     if (existsSync(join(folder, 'rooms'))) await copyRooms(folder, part)
@@ -50,20 +53,20 @@ function isInside(folder: string, path: string): boolean {
   return !isAbsolute(way) && way.split(sep)[0] !== '..'
 }
 
-function createFolder(path: string, mode: number): void {
-  mkdirSync(path, { mode })
-  handOverFolder(path)
+/** Creates a folder that is open to those who can read the journal in `from`, within `mode`. */
+function createFolder(path: string, from: string, mode: number): void {
+  createCopyFolder(path, statSync(join(from, 'journal')), mode)
 }
 
 async function copyCatalog(from: string, to: string): Promise<void> {
-  createFolder(to, 0o700)
+  createFolder(to, from, 0o700)
   await copyFile(from, to, 'journal')
   await new Folder(to).sync()
 }
 
 async function copyRooms(folder: string, target: string): Promise<void> {
   const [from, to] = [join(folder, 'rooms'), join(target, 'rooms')]
-  createFolder(to, statSync(from).mode | 0o700)
+  createFolder(to, folder, statSync(from).mode)
   const copied = new Map<string, bigint>()
   // The first listing alone proves nothing: it can miss a file that is renamed while it is read.
   await updateCopies(from, to, copied)
@@ -99,17 +102,16 @@ async function updateCopies(from: string, to: string, copied: Map<string, bigint
 async function copyFile(from: string, to: string, name: string): Promise<void> {
   const file = await retryHeld(() => open(join(from, name)))
   try {
-    const { size, mode } = await file.stat()
-    const content = size === 0 ? '' : file.createReadStream({ end: size - 1 })
+    const source = await file.stat()
+    const content = source.size === 0 ? [] : file.createReadStream({ end: source.size - 1 })
     // The folder may belong to another user by now, so root must not write through an existing name.
     new Folder(to).remove(name)
-    const copy = await retryHeld(() => open(join(to, name), 'wx', mode | 0o600))
+    const copy = await retryHeld(() => createCopy(join(to, name), source, source.mode))
     try {
-      adopt(copy.fd, to)
-      await writeFile(copy, content)
-      await copy.sync()
+      for await (const piece of content) await append(copy, piece as Buffer)
+      await sync(copy)
     } finally {
-      await copy.close()
+      closeSync(copy)
     }
   } finally {
     await file.close()

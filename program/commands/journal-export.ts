@@ -15,7 +15,7 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { isGossipError } from '../../lib/base/errors.js'
-import { accessOf, createLike } from '../../lib/journal/file/access.js'
+import { accessOf, createCopy, createLike, type Access } from '../../lib/journal/file/access.js'
 import { check } from '../../lib/entries/journal.js'
 import { retryHeld } from '../../lib/journal/file/held.js'
 import { Snapshot } from '../../lib/journal/file/snapshot.js'
@@ -46,7 +46,7 @@ export async function exportJournal(folder: string, flags: ExportFlags): Promise
     const onProgress = ({ changes }: { changes: number }): void => terminal.progress(`${figure(changes)} changes`)
     const { changes } = output === undefined
       ? await store.exportTo(keptOpen(process.stdout), { onProgress })
-      : await toFile(store, output, newFileMode(folder), onProgress)
+      : await toFile(store, output, statSync(join(folder, 'journal')), onProgress)
     if (output !== undefined) terminal.note(`${figure(changes)} changes`)
   } finally {
     terminal.clear()
@@ -67,11 +67,6 @@ function snapshotOf(folder: string): Snapshot {
         'Or run a second host with a journal until it is coherent with this one, then stop it and export its journal.'
     )
   }
-}
-
-/** A new file may have another group than the journal. So it is private unless everybody may read the journal. */
-function newFileMode(folder: string): number {
-  return (statSync(join(folder, 'journal')).mode & 0o004) === 0 ? 0o600 : 0o666
 }
 
 type Sink = { write(text: string, cb: (error?: Error | null) => void): unknown; end(cb: () => void): unknown }
@@ -97,11 +92,11 @@ type OnProgress = (exported: { changes: number }) => void
 /**
  * Exports to a path. A regular file is replaced atomically; a device or pipe is written directly.
  */
-async function toFile(store: Store, path: string, newMode: number, onProgress: OnProgress): Promise<{ changes: number }> {
+async function toFile(store: Store, path: string, source: Access, onProgress: OnProgress): Promise<{ changes: number }> {
   try {
     const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() ?? true
     return await (isFile
-      ? replace(store, followLinks(path), newMode, onProgress)
+      ? replace(store, followLinks(path), source, onProgress)
       : write(store, createWriteStream(path), onProgress))
   } catch (error) {
     throw new Failure(`cannot write ${path}: ${messageOf(error)}.`)
@@ -115,11 +110,12 @@ function followLinks(path: string): string {
 }
 
 /** Writes a temporary file, flushes it to the disk, and then renames it to `path`, whose owner and mode stay. */
-async function replace(store: Store, path: string, newMode: number, onProgress: OnProgress): Promise<{ changes: number }> {
+async function replace(store: Store, path: string, source: Access, onProgress: OnProgress): Promise<{ changes: number }> {
   const part = `${path}.part`
   try {
     rmSync(part, { force: true })
-    const file = createWriteStream('', { fd: createLike(part, accessOf(path), newMode), flush: true })
+    const old = accessOf(path)
+    const file = createWriteStream('', { fd: old === undefined ? createCopy(part, source) : createLike(part, old), flush: true })
     const exported = await write(store, file, onProgress)
     // The stream syncs the file before it closes it.
     if (!file.closed) await once(file, 'close')

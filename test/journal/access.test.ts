@@ -57,7 +57,11 @@ function rewrite(path: string): Promise<void> {
   })
 }
 
-function replace(t: test.Test, name: 'openSync' | 'fchownSync' | 'fchmodSync', by: (...args: never[]) => unknown): void {
+function replace(
+  t: test.Test,
+  name: 'accessSync' | 'openSync' | 'fchownSync' | 'fchmodSync',
+  by: (...args: never[]) => unknown
+): void {
   const method = mock.method(fs, name, by)
   syncBuiltinESMExports()
   t.teardown(() => {
@@ -98,10 +102,10 @@ test("an image gets the journal's new mode when a host starts from it", hasModes
   await withStore(path, () => t.equal(modeOf(path, 'journal.image'), '600'))
 })
 
-test('a new export is private unless everybody may read the journal', hasModes, async (t) => {
-  const usual = join(folder(), 'usual')
-  fs.writeFileSync(usual, '')
-  for (const [mode, expected] of [[0o600, '600'], [0o640, '600'], [0o644, modeOf(usual)]] as const) {
+test('a new export is open to those who may read the journal, as far as the umask allows', hasModes, async (t) => {
+  const umask = process.umask(0o022)
+  t.teardown(() => void process.umask(umask))
+  for (const [mode, expected] of [[0o600, '600'], [0o640, '640'], [0o664, '644']] as const) {
     const output = join(folder(), 'export')
     await exportJournal(await journalWith(mode), { output })
     t.equal(modeOf(output), expected)
@@ -170,6 +174,20 @@ test("root gives what it creates in a user's folder to that user, unless everybo
     })
   }
 })
+
+test(
+  "root keeps what it creates when it could not open it as another user's, as without the capability DAC_OVERRIDE",
+  asRoot,
+  async (t) => {
+    const home = folder()
+    fs.chownSync(home, service, service)
+    replace(t, 'accessSync', () => {
+      throw Object.assign(new Error('EACCES: permission denied'), { code: 'EACCES' })
+    })
+    await withStore(join(home, 'a'))
+    t.deepEqual(['a', 'a/journal'].map((path) => fs.statSync(join(home, path)).uid), [0, 0])
+  }
+)
 
 test("root gives a whole backup in a user's folder to that user", asRoot, async (t) => {
   const [path, home] = [folder(), folder()]

@@ -88,12 +88,15 @@ export function reopen(path: string, flags: string): number {
   }
 }
 
+/** Creates a file, and returns its descriptor for writing. */
+export type CreateFile = (path: string) => number
+
 export class Folder implements Disk {
   /** The files that were opened for writing, by their current names. */
   private readonly files = new Map<string, FolderFile>()
 
-  /** @param modelFolder where `open` looks for the file `like` */
-  constructor(private readonly path: string, private readonly modelFolder = path) {}
+  /** @param createFirst creates a fresh file if there is no file `like` to take its owner and mode from */
+  constructor(private readonly path: string, private readonly createFirst?: CreateFile) {}
 
   reader(name: string): DiskReader | null {
     try {
@@ -110,8 +113,9 @@ export class Folder implements Disk {
 
   open(name: string, fresh: boolean, like?: string): DiskFile {
     // If that file was deleted, this process still knows its owner and mode.
-    const model = like === undefined ? undefined : accessOf(join(this.modelFolder, like)) ?? this.files.get(like)?.access
-    const fd = retryHeldSync(() => (fresh ? createLike(this.in(name), model) : openSync(this.in(name), 'r+')))
+    const model = like === undefined ? undefined : accessOf(this.in(like)) ?? this.files.get(like)?.access
+    const create = (model === undefined ? this.createFirst : undefined) ?? ((path) => createLike(path, model))
+    const fd = retryHeldSync(() => (fresh ? create(this.in(name)) : openSync(this.in(name), 'r+')))
     try {
       // A new file is unchanged, so its birth time is right even if it is really the change time.
       const birth = birthOf(fstatSync(fd, { bigint: true }), () => (fresh ? null : this.times()))

@@ -25,7 +25,7 @@ import {
   writeSync
 } from 'node:fs'
 import { devNull } from 'node:os'
-import { dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { GossipError } from '../../base/errors.js'
 import { realTime } from '../../base/time.js'
 import { adopt } from './access.js'
@@ -288,7 +288,7 @@ function fill(path: string, text: string): Error | null {
     const file = openSync(path, 'w')
     try {
       // If a command under sudo is killed, the service must still be able to read its lock.
-      adopt(file, dirname(path))
+      adopt(file, path)
       writeFileSync(file, text)
     } finally {
       closeSync(file)

@@ -9,7 +9,8 @@ import { basename, dirname, join, resolve, sep } from 'node:path'
 import { isGossipError } from '../../base/errors.js'
 import { promiseOf } from '../../host/core/journal-closer.js'
 import type { Journal, Source } from '../../protocol/persistence/journal.js'
-import { handOverFolder } from '../file/access.js'
+import { createLike, handOverFolder, successorOf } from '../file/access.js'
+import { journalName } from '../file/disk.js'
 import { replacementName } from '../file/replacement.js'
 import { openLocked } from '../open.js'
 import { refusal } from './old-journal.js'
@@ -19,7 +20,7 @@ export class Target {
 
   /**
    * Creates and locks the folder. `given` are the folders of the old journals. The new journal, and
-   * a new folder, get the owner and mode of the first.
+   * a new folder, take over the owner and mode of the first.
    *
    * @throws GossipError `ERR_JOURNAL` if it is not empty, or lies in one of those; `ERR_LOCKED`, `ERR_DISK`.
    */
@@ -33,10 +34,12 @@ export class Target {
       throw refusal(`the target ${folder} is a file, or a link that leads to no folder`, 'Choose a new folder.')
     }
     if (!isNew) checkEmpty(folder)
-    const { journal } = await openLocked(folder, { durable: 'sync', image: false, waitMs: 0 }, given[0])
-    if (isNew) handOverFolder(folder, given[0])
+    const [old = ''] = given
+    const create = (path: string): number => createLike(path, successorOf(join(old, journalName), path))
+    const { journal } = await openLocked(folder, { durable: 'sync', image: false, waitMs: 0 }, create)
     const target = new Target(folder, journal, isNew)
     try {
+      if (isNew) handOverFolder(folder, successorOf(old, folder))
       // Another renewal may have ended while this one waited for the lock.
       checkEmpty(folder)
       return target
