@@ -178,6 +178,17 @@ test('a node warns with the cause when the server of its last dial has another k
   t.match(warnings.join(), /may be lost.*same option key/)
 })
 
+test('a node warns when its server closes at the same time, without the last write', async (t) => {
+  const [network, warnings] = [networkOf(), warningsIn(t)]
+  const server = await serverOf(t, network)
+  const job = nodeOf(t, 'job', { connect: 'memory://server', limits: patient, transports: { memory: network } })
+  await Promise.all([job.ready(), until('the server is in sync', () => server.store.peers()[0]?.synced === true)])
+  const closed = server.close()
+  job.store.counter('calls').increment()
+  await Promise.all([closed, job.close()])
+  t.deepEqual([callsAt(server), warnings.length], [0, 1])
+})
+
 test('a bus delivers its events when it ends during its dial', async (t) => {
   const heard: unknown[] = []
   const server = createBus({ host: 'server' }).on('order', (id) => heard.push(id))

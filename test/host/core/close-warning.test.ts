@@ -83,6 +83,19 @@ for (const [when, [prepare, cause]] of Object.entries(losses)) {
   })
 }
 
+test('does not warn when two linked stores close together before the acknowledgement', (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const [alpha, beta] = [storeAt(clock, 'alpha'), storeAt(clock, 'beta')]
+  link(alpha, beta)
+  clock.run(1_000)
+  alpha.counter('calls').increment()
+  clock.run(1)
+  for (const store of [beta, alpha]) void store.close()
+  clock.run(2_000)
+  t.deepEqual([beta.counter('calls').value, warnings], [1, []])
+  t.end()
+})
+
 test('warns at the close of a flood when its stream finds no server', (t) => {
   const [clock, warnings] = [new Clock(), warningsIn(t)]
   const flood = createFlood({ host: 'client', time: clock, now: clock.date })
