@@ -211,3 +211,13 @@ test("sends a digest and sums when the store is a page's, without a journal", (t
   t.deepEqual([page, page?.length], [server, 2])
   t.end()
 })
+
+test('brings one write in 28 kB, and in 5 seconds at 32 kbit/s, when the hosts have 3,000 writers', slow, (t) => {
+  const { world, a, b } = crowdedPair(3_000)
+  a.increment('y')
+  const link = world.link(a, b, { latencyMs: 50, bytesPerMs: 4 })
+  world.run(5_000)
+  t.equal(b.read('y'), 1)
+  t.ok(link.bytes() <= 28_000, `${link.bytes()} bytes`)
+  t.end()
+})
