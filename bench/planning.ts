@@ -42,6 +42,16 @@ const hosts: readonly Line[] = [
   },
   { what: 'First sync of an empty host with a million counters', row: 'first', unit: 'names a second', ours: 'ours' },
   {
+    what: 'Traffic of a reconnect with 3,000 writers, of whom one has written',
+    row: 'reconnect',
+    unit: 'bytes',
+    ours: 'ours: 3,000 writers, 1 changed, both ways',
+    others: {
+      Yjs: 'yjs: 3,000 writers, 1 changed, both ways',
+      'epidemic-broadcast-trees': 'EBT: 3,000 writers, 1 changed, both ways'
+    }
+  },
+  {
     what: 'Delay of a write to all survivors, after half of eight hosts in a mesh are killed',
     row: 'mesh',
     unit: 'ms',

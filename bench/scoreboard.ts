@@ -25,7 +25,7 @@ const contests: Record<string, Contest> = {
   latency: { title: 'Delay of one change in a quiet network' },
   ring: { title: 'Eight hosts at 1,000 changes a second' },
   saturated: { title: 'Eight hosts at full speed', rates: /./ },
-  reconnect: { title: 'Bytes of a reconnect; rivals hold a tenth of our names, or fewer' },
+  reconnect: { title: 'Bytes of a reconnect; rivals hold a tenth of our names or fewer, but as many writers' },
   lines: { title: 'First sync of pages over slow lines', rates: /pages that finished/, derived: /times the time/ },
   idle: { title: 'An idle connection; rivals hold a hundredth of our names' },
   stalled: { title: 'Growth of the heap while a peer is stopped' },

@@ -1,9 +1,11 @@
 /**
  * Two hosts that hold the same names, cut apart and joined again: what travels when nothing changed, and when ten names did.
+ * Then the same with the notes of many writers.
  */
 import type { Bench } from '../bench.js'
-import { verdict, type Outcome } from '../figures.js'
+import { atMost, plain, verdict, type Outcome } from '../figures.js'
 import type { Host } from '../host.js'
+import type { Deeds, TownName } from '../processes/writers.js'
 import type { SystemName } from '../systems.js'
 import { pair } from './pair.js'
 
@@ -29,14 +31,15 @@ export async function reconnect(bench: Bench): Promise<Outcome> {
       'ms until in step': nothing.ms
     }
   })
+  const crowded = await manyWriters(bench)
   const of = (part: string): number[] => figures.get(`ours: ${part}`)?.runs ?? []
   const [quiet, ten] = [of('nothing changed, out'), of('10 changed, out')]
   // The names of the hosts, "alpha" and "beta", are 9 bytes; each of the ten names 16.
   return {
     row: 'reconnect',
     title: `reconnect with ${many.toLocaleString('en')} synced names (rivals: 10,000; automerge 1,000)`,
-    figures: [...figures.values()],
-    notes,
+    figures: [...figures.values(), ...crowded.figures.values()],
+    notes: [...notes, ...crowded.notes],
     verdicts: [
       verdict('ours, nothing changed, out, beside the names of the hosts', quiet.map((bytes) => bytes - 9), {
         sense: '<=',
@@ -46,9 +49,23 @@ export async function reconnect(bench: Bench): Promise<Outcome> {
         'ours, 10 changed, out: bytes a change beside its name',
         ten.map((bytes, run) => (bytes - (quiet[run] ?? 0)) / 10 - 16),
         { sense: '<=', at: 25 }
-      )
+      ),
+      ...plain('ours, 3,000 writers, 1 changed', crowded.figures.get('ours: 3,000 writers, 1 changed, both ways'), atMost(28_000))
     ]
   }
+}
+
+function manyWriters(bench: Bench): ReturnType<Bench['interleaved']> {
+  const changed = [0, 1, 30]
+  return bench.interleaved(bench.present(['ours', 'yjs', 'EBT']) as TownName[], 'bytes', async (system) => {
+    const host = await bench.fork<Deeds>('writers', system)
+    const figures: Record<string, number> = {}
+    for (const count of [500, 3_000]) {
+      const bytes = await host.do('reconnect', system, count, changed)
+      bytes.forEach((sum, i) => figures[`${count.toLocaleString('en')} writers, ${changed[i]} changed, both ways`] = sum)
+    }
+    return figures
+  })
 }
 
 async function again(a: Host, b: Host, changes: number): Promise<{ out: number; in: number; ms: number }> {

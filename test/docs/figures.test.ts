@@ -9,10 +9,13 @@ import { capacityOf, planningOf } from '../../bench/planning.js'
 import type { Result } from '../../bench/results.js'
 import { ratiosOf } from '../../bench/scoreboard.js'
 import { createStore, link, type Source, type Store } from '../../index.js'
+import { createStore as createPageStore } from '../../lib/entries/browser.js'
 import { doubleline } from '../../lib/protocol/wire/codec.js'
 import { renewed } from '../../scripts/page.js'
 import { until } from '../support/nodes.js'
 import { flood, frame } from '../sim/cost.js'
+import { crowd } from '../sim/parts-stories.js'
+import { Clock } from '../support/clock.js'
 import { pageOf, readme, root } from './pages.js'
 
 const figures = pageOf('docs/reference/benchmarks.md').text
@@ -20,7 +23,7 @@ const scoreboard = pageOf('bench/scoreboard.md').text
 const { outcomes } = JSON.parse(readFileSync(`${root}bench/bench.json`, 'utf8')) as { outcomes: Result[] }
 
 /** Connects two stores until both are coherent, and returns the bytes of both directions. */
-async function reconnect(a: Store, b: Store): Promise<number> {
+async function reconnect(a: Store, b: Pick<Store, 'host' | 'coherent' | 'createStream'>, clock?: Clock): Promise<number> {
   let bytes = 0
   const counted = (read: Source<Uint8Array>): Source<Uint8Array> => (abort, cb) => read(abort, (end, chunk) => {
     bytes += chunk?.length ?? 0
@@ -29,6 +32,7 @@ async function reconnect(a: Store, b: Store): Promise<number> {
   const [left, right] = [a.createStream({ host: b.host }), b.createStream({ host: a.host })]
   right.sink(doubleline.parse()(counted(doubleline.stringify()(left.source))))
   left.sink(doubleline.parse()(counted(doubleline.stringify()(right.source))))
+  clock?.run(100)
   await until('both are coherent', () => a.coherent && b.coherent)
   left.source(true, () => {})
   return bytes
@@ -52,6 +56,18 @@ test('an idle reconnect takes the stated bytes, with 2 authors and with 102', as
   for (const { host } of alpha.doubts()) if (host !== 'beta') alpha.forget(host)
   await reconnect(alpha, beta)
   t.deepEqual([await reconnect(alpha, beta), beta.counter('calls').value], [bytes, 102])
+})
+
+test("an idle reconnect takes the stated bytes with 300 writers, and no more when one store is a page's", async (t) => {
+  const bytesWith = (create: typeof createPageStore | typeof createStore, writers: number): Promise<number> => {
+    const clock = new Clock()
+    const options = { time: clock, now: clock.date }
+    const [alpha, beta] = [createStore({ ...options, host: 'alpha' }), create({ ...options, host: 'beta' })]
+    return reconnect(crowd(clock, alpha, writers), crowd(clock, beta, writers), clock)
+  }
+  const [few, many] = [await bytesWith(createStore, 102), await bytesWith(createStore, 300)]
+  t.ok(figures.includes(`| ${few} bytes; ${many} with 300 writers |`), `${few} and ${many} bytes`)
+  t.ok(await bytesWith(createPageStore, 102) <= few)
 })
 
 test('the figures of changes and floods match the simulation', (t) => {
