@@ -26,7 +26,7 @@ export function observerOf(core: Core): GossipListener {
       else if (core.coherence.named.has(host)) core.expectPeer(host)
       else core.ackWaiter?.review(host)
       if (!session.isHidden) core.notify('connect', core.peer(session))
-      core.gracefulClose?.review()
+      core.gracefulClose?.review(session)
     },
     sync: (session) => {
       reviewAcks(session)
@@ -39,7 +39,7 @@ export function observerOf(core: Core): GossipListener {
       const { newest } = core.replica.sessions
       core.membership?.detach(session)
       if (host !== undefined) core.reviewPeers(host, session.peer)
-      core.gracefulClose?.review()
+      core.gracefulClose?.review(session)
       if (host !== undefined && !session.isHidden) core.notify('disconnect', core.peer(session), error)
       if (host === undefined && error !== null) core.notify('error', error)
       core.streams.ended(session, error)
@@ -52,7 +52,7 @@ export function observerOf(core: Core): GossipListener {
     acknowledge: (session) => {
       reviewAcks(session)
       for (const reader of core.readers) reader.acknowledge?.(session)
-      core.gracefulClose?.review()
+      core.gracefulClose?.review(session)
     },
     heard: reviewAcks,
     review: ({ peer }) => {

@@ -5,24 +5,27 @@
 import test, { type Test } from 'tape'
 import type { Store } from '../../../index.js'
 import { createNode } from '../../../lib/entries/node.js'
+import { Heartbeat } from '../../../lib/protocol/sync/heartbeat.js'
 import { Session } from '../../../lib/protocol/sync/session.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
 import { join, storeAt } from '../../support/stores.js'
 
-type Star = { clock: Clock; hub: Store; peers: Store[]; connectAll(): void }
+type Star = { clock: Clock; hub: Store; peers: Store[]; connect: (peer: Store) => void; connectAll: () => void }
 
 function countReads(t: Test): { reads: number } {
   const counted = { reads: 0 }
-  for (const [name, real] of Object.entries(Object.getOwnPropertyDescriptors(Session.prototype))) {
-    if (real.get === undefined) continue
-    Object.defineProperty(Session.prototype, name, {
-      get(this: Session): unknown {
-        counted.reads += 1
-        return real.get?.call(this)
-      }
-    })
-    t.teardown(() => void Object.defineProperty(Session.prototype, name, real))
+  for (const { prototype } of [Session, Heartbeat]) {
+    for (const [name, real] of Object.entries(Object.getOwnPropertyDescriptors(prototype))) {
+      if (real.get === undefined) continue
+      Object.defineProperty(prototype, name, {
+        get(this: object): unknown {
+          counted.reads += 1
+          return real.get?.call(this)
+        }
+      })
+      t.teardown(() => void Object.defineProperty(prototype, name, real))
+    }
   }
   return counted
 }
@@ -31,10 +34,9 @@ function starOf(count: number, hasMembers: boolean): Star {
   const clock = new Clock()
   const hub = hasMembers ? createNode({ host: 'hub', time: clock, now: clock.date, expect: 'all' }).store : storeAt(clock, 'hub')
   const peers = Array.from({ length: count }, (_, i) => storeAt(clock, `peer ${i}`))
-  const connectAll = (): void => {
-    for (const peer of peers) join(hub.createStream({ id: peer.host, expected: !hasMembers, onEnd() {} }), peer.createStream())
-  }
-  return { clock, hub, peers, connectAll }
+  const connect = (peer: Store): void =>
+    join(hub.createStream(peer.host, { expected: !hasMembers, onEnd() {} }), peer.createStream())
+  return { clock, hub, peers, connect, connectAll: () => peers.forEach(connect) }
 }
 
 const scenes: Record<string, (star: Star) => Promise<unknown> | null> = {
@@ -47,6 +49,20 @@ const scenes: Record<string, (star: Star) => Promise<unknown> | null> = {
   'ready is pending while all connect': ({ hub, connectAll }) => {
     connectAll()
     return hub.ready()
+  },
+  'it closes directly after a write': ({ clock, hub, connectAll }) => {
+    connectAll()
+    clock.run(100)
+    hub.counter('calls').increment()
+    void hub.close()
+    return null
+  },
+  'they connect one after the other': ({ clock, peers, connect }) => {
+    for (const peer of peers) {
+      connect(peer)
+      clock.run(1)
+    }
+    return null
   },
   'ten calls of settled are pending': ({ clock, hub, connectAll }) => {
     connectAll()
