@@ -148,12 +148,19 @@ async function knownOwner(typed: string, operator: Operator): Promise<string> {
   throw new Failure(`the pub has no owner "${owner}"${hint} \`pull-gossip token list\` names all.`, exits.usage)
 }
 
-/** Returns the owner whose name reads the same on a screen, or else the typed name. */
+/** Returns the owner whose name reads the same on a screen, or else the typed name. Throws if several read the same. */
 function ownerFor(typed: string, names: readonly string[]): string {
   if (names.includes(typed)) return typed
   const owner = nameIn(typed)
   if (names.includes(owner)) return owner
-  return names.find((name) => visibleOf(name) === visibleOf(owner)) ?? owner
+  const meant = names.filter((name) => visibleOf(name) === visibleOf(owner))
+  if (meant.length <= 1) return meant[0] ?? owner
+  const spelt = meant.map((name) => `"${name.replace(/[^ -~]/gu, (char) => `\\u{${char.codePointAt(0)?.toString(16)}}`)}"`)
+  throw new Failure(
+    `${meant.length} owners read like that name: ${spelt.join(', ')}; nothing was changed. ` +
+      'Copy the exact name from `pull-gossip token list --json`.',
+    exits.usage
+  )
 }
 
 /** Names that look alike may be two people, as with the ids of a login. So this only warns. */

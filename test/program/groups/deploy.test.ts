@@ -5,6 +5,10 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
+import { Admissions } from '../../../lib/admission/admissions.js'
+import { AdmissionFile } from '../../../lib/admission/file.js'
+import { Operator } from '../../../lib/admission/operator.js'
+import { defaultQuota } from '../../../lib/admission/rules.js'
 import type { Owner } from '../../../lib/entries/pub.js'
 import { addressBehind } from '../../../lib/transport/forwarded.js'
 import { limitsOf } from '../../../program/common/flags.js'
@@ -189,4 +193,19 @@ test('replaces the token when a name reads the same, and names the owner when it
   t.match((await token('issue', 'ann\u200b\u00a0lee')).out, /"owner":"ann lee".*"replaced":true/)
   t.match((await token('issue', 'Ann Lee')).err, /"ann lee".*valid token/)
   t.match((await token('withdraw', 'Ann Lee')).err, /"ann lee".*valid token/)
+})
+
+test('withdraws no token, and lists the owners, when several read like the name', async (t) => {
+  const { journal } = filesOf('')
+  const token = (...words: string[]) => run(['token', ...words, '--journal', journal])
+  await token('issue', 'bob')
+  // An app names owners as it likes.
+  const operator = new Operator(
+    new Admissions(new AdmissionFile(journal), { quota: defaultQuota, listed: () => undefined, now: Date.now })
+  )
+  for (const name of ['ann\u00a0lee', 'ann  lee']) await operator.issueToken(name, {})
+  for (const command of ['withdraw', 'issue'])
+    t.match((await token(command, 'ann lee')).err, /(?=.*"ann\\u\{a0\}lee")(?=.*"ann {2}lee")/)
+  t.equal((await token('list')).out.match(/valid/g)?.length, 3)
+  t.equal((await token('withdraw', 'ann  lee')).code, 0, 'an exact name means one owner')
 })
