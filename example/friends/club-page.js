@@ -12,6 +12,7 @@ export function clubPage(club, { attempt, action }) {
   const backedUp = `backed up ${club.identity}`
   let isBackupPutOff = false
   document.body.classList.add('club')
+  $('add').hidden = true // All members see each other.
   $('exportable').hidden = !club.canExport
   $('unexportable').hidden = club.canExport
   $('devices').open = localStorage.getItem(backedUp) === null

@@ -62,12 +62,18 @@ export class View {
     const { posts } = this.app
     if (news !== undefined) return this.#newThreads(count)
     if (thread !== undefined) {
-      const items = [this.read(posts.row(thread))].filter(hasContent).map((post) => this.#thread(post, count))
+      const root = this.read(posts.row(thread))
+      const shown = root === undefined ? this.read(posts.where('parent', thread).newest(count)).toReversed() : [root]
+      const items = shown.filter(hasContent).map((post) => this.#thread(post, count))
       return { title: 'Thread', items, hasMore: this.read(posts.where('parent', thread).count) > count }
     }
-    if (tag !== undefined) return this.#list(`#${tag}`, posts.where('tags', tag), count)
-    if (by !== undefined) return this.#list(`Posts of ${this.#nameOf(by)}`, posts.where('$by', by), count)
-    return this.#list('Feed', posts.where('parent', null), count)
+    if (tag !== undefined) return this.#list(`#${tag}`, this.read(posts.where('tags', tag).newest(count + 1)), count)
+    if (by !== undefined) {
+      return this.#list(`Posts of ${this.#nameOf(by)}`, this.read(posts.where('$by', by).newest(count + 1)), count)
+    }
+    const roots = this.read(posts.where('parent', null).newest(count + 1))
+    const orphans = this.club === undefined ? [] : this.#orphansSince(roots[count]?.id ?? '', count)
+    return this.#list('Feed', [...roots, ...orphans].sort((a, b) => (a.id < b.id ? 1 : -1)), count)
   }
 
   /** Friends, their friends or the club's members, and the blocked. */
@@ -105,8 +111,15 @@ export class View {
     return { title: 'New since your last visit', items, hasMore: roots.length > count }
   }
 
-  #list(title, view, count) {
-    const posts = this.read(view.newest(count + 1))
+  /** The replies whose post is gone, as after its author's removal, back to an ID at least. An ID begins with its time. */
+  #orphansSince(oldestId, count) {
+    const { posts } = this.app
+    const latest = this.read(posts.newest(count))
+    if (latest.length === count && latest[count - 1].id > oldestId) return this.#orphansSince(oldestId, 2 * count)
+    return latest.filter(({ parent }) => parent !== undefined && this.read(posts.row(parent)) === undefined)
+  }
+
+  #list(title, posts, count) {
     const items = posts.slice(0, count).filter(hasContent).map((post) => this.#thread(post, repliesShown))
     return { title, items, hasMore: posts.length > count }
   }
@@ -115,10 +128,12 @@ export class View {
     const replies = this.app.posts.where('parent', post.id)
     const total = this.read(replies.count)
     const items = this.read(replies.newest(count)).filter(hasContent).reverse().map((reply) => this.#post(reply))
+    const isOrphan = post.parent !== undefined && this.read(this.app.posts.row(post.parent)) === undefined
+    const origin = isOrphan ? 'A reply to a post that is not here' : 'A reply in this thread'
     return element(
       'li',
       { key: post.id, className: 'card' },
-      post.parent !== undefined && link({ thread: post.parent }, { key: 'parent', className: 'more' }, 'A reply in this thread'),
+      post.parent !== undefined && link({ thread: post.parent }, { key: 'parent', className: 'more' }, origin),
       this.#post(post),
       total > count && link({ thread: post.id }, { className: 'more' }, `Show all ${total} replies`),
       items.length > 0 && element('div', { className: 'replies' }, ...items)
@@ -185,7 +200,9 @@ export class View {
       { key: identity },
       this.avatar(identity),
       element('div', {}, this.#author(identity), element('small', {}, note)),
-      !isBlocked && (distance === 1 ? button('Unfollow', () => unfollow(identity)) : button('Follow', () => follow(identity))),
+      distance === 1 && button('Unfollow', () => unfollow(identity)),
+      // In a club, all members see each other.
+      distance === 2 && this.club === undefined && button('Follow', () => follow(identity)),
       isBlocked ? button('Unblock', () => unblock(identity)) : button('Block', () => block(identity, this.#nameOf(identity)))
     )
   }

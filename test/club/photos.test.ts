@@ -1,13 +1,17 @@
 /**
  * Tests what photos cost a page's network, in virtual time and with stand-ins for the browser and the pub.
  */
+import { PassThrough } from 'node:stream'
+import type { IncomingMessage } from 'node:http'
 import test, { type Test } from 'tape'
 import type { Account, Session } from '../../lib/club/page/account.js'
 import type { PhotoCache } from '../../lib/club/page/photo-cache.js'
 import { PhotoLoads } from '../../lib/club/page/photo-loads.js'
 import { PhotoUploads } from '../../lib/club/page/photo-uploads.js'
 import { shrunkSize } from '../../lib/club/page/shrink.js'
+import { readBody } from '../../lib/club/server/http.js'
 import type { Login } from '../../lib/club/shared/login.js'
+import { patientFetch } from '../../lib/club/shared/patient-fetch.js'
 import type { Photo } from '../../lib/club/shared/photo-rows.js'
 import { Refusal } from '../../lib/club/shared/refusal.js'
 
@@ -22,7 +26,11 @@ function virtualTime(t: Test): (ms: number) => Promise<void> {
   return async (ms) => {
     const end = now + ms
     Object.assign(globalThis, {
-      setTimeout: (run: () => void, wait: number) => [...timers.add({ at: now + wait, run })].at(-1),
+      setTimeout: (run: () => void, wait: number) => {
+        const timer = { at: now + wait, run, unref: (): unknown => timer }
+        timers.add(timer)
+        return timer
+      },
       clearTimeout: (timer: never) => timers.delete(timer)
     })
     t.teardown(() => void Object.assign(globalThis, real))
@@ -136,4 +144,100 @@ test('keeps a long screenshot readable, unless sideMax is given', (t) => {
   t.deepEqual([sizeOf(4000, 3000), sizeOf(3840, 2160), sizeOf(300, 200)], [[1600, 1200], [1600, 900], [300, 200]])
   t.deepEqual([sizeOf(1080, 8000), sizeOf(1080, 24_000), sizeOf(1080, 8000, 320)], [[720, 5333], [360, 8000], [43, 320]])
   t.end()
+})
+
+test('asks the pub once for many photos of this device, and deletes by a request only while its disk is full', async (t) => {
+  const pass = virtualTime(t)
+  await pass(0)
+  const [photos, requests, notes] = [[] as Photo[], [] as string[], new Map<string, string>()]
+  let [deletedId, onStatus, onRow] = ['', () => {}, (_owner: string) => {}]
+  const photoRows = {
+    own: () => photos.filter(({ id }) => id !== deletedId),
+    isDeleted: (_: string, id: string) => id === deletedId,
+    watch: (listener: typeof onRow) => onRow = listener
+  }
+  const session = { node: { on() {} }, photoRows } as unknown as Session
+  const status = {
+    subscribe: (listener: () => void) => onStatus = listener,
+    value: { connected: true, error: null as Error | null }
+  }
+  const account = { identity: 'Ann', session, tab: { status }, notes } as unknown as Account
+  const login = {
+    json: async () => (requests.push('GET'), []),
+    fetch: async (_: string, { method = '' }: RequestInit) => requests.push(method)
+  } as unknown as Login
+  const uploads = new PhotoUploads(account, login, { get: async () => new Blob([]) } as unknown as PhotoCache, () => {})
+  uploads.open(session)
+  for (const photo of [1, 2, 3].map(photoOf)) {
+    photos.push(photo)
+    onRow('Ann')
+    uploads.noteWaiting(photo.id)
+    await pass(0)
+  }
+  deletedId = photoOf(2).id
+  onRow('Ann')
+  await pass(0)
+  t.deepEqual([requests, uploads.waiting], [['GET', 'PUT', 'PUT', 'PUT'], 0])
+  status.value.error = new Error('refused', { cause: ['disk'] })
+  onStatus()
+  await pass(0)
+  t.deepEqual(requests.slice(4), ['DELETE'])
+})
+
+/** Replaces `fetch` by a line of 32 kbit/s, which stands still after `bytesMax` of the answer's 2 MB. */
+function slowLine(t: Test, bytesMax: number): void {
+  const { fetch } = globalThis
+  t.teardown(() => void Object.assign(globalThis, { fetch }))
+  async function slowFetch(_: string, { body, signal }: RequestInit): Promise<Response> {
+    const carry = (bytes: number): Promise<void> =>
+      new Promise((resolve, reject) => {
+        setTimeout(resolve, bytes / 4)
+        signal?.addEventListener('abort', () => reject(signal.reason as Error))
+      })
+    await carry(bytesMax === 0 ? Infinity : (body as Blob | undefined)?.size ?? 0)
+    let sent = 0
+    async function pull(stream: ReadableStreamDefaultController): Promise<void> {
+      await carry(sent < bytesMax ? 250_000 : Infinity)
+      stream.enqueue(new Uint8Array(250_000))
+      sent += 250_000
+      if (sent === 2e6) stream.close()
+    }
+    return new Response(new ReadableStream({ pull }))
+  }
+  Object.assign(globalThis, { fetch: slowFetch })
+}
+
+for (
+  const [name, bytesMax, upBytes, ms, wanted] of [
+    ['carries the largest photo both ways at 32 kbit/s', Infinity, 2e6, 1_000_000, '2000000 bytes'],
+    ['gives up on an answer two minutes after its last byte', 500_000, 0, 125_000 + 120_000, 'TimeoutError'],
+    ['gives up on a request that gets no answer', 0, 0, 120_000, 'TimeoutError']
+  ] as const
+) {
+  test(name, async (t) => {
+    const pass = virtualTime(t)
+    await pass(0)
+    slowLine(t, bytesMax)
+    let end = 'running'
+    patientFetch('/', { method: 'PUT', body: new Blob([new Uint8Array(upBytes)]) }).then((response) => response.arrayBuffer())
+      .then(({ byteLength }) => end = `${byteLength} bytes`, (error: Error) => end = error.name)
+    await pass(ms - 1)
+    t.equal(end, 'running')
+    await pass(1)
+    t.equal(end, wanted)
+  })
+}
+
+test('lets the pub read an upload for as long as bytes come, and ends one that stands still', async (t) => {
+  const pass = virtualTime(t)
+  await pass(0)
+  const request = new PassThrough()
+  const read = readBody(request as unknown as IncomingMessage, 100).catch(String)
+  for (let i = 0; i < 10; i += 1) {
+    request.write('x')
+    await pass(119_999)
+  }
+  t.notOk(request.destroyed)
+  await pass(1)
+  t.match(String(await read), /cut short/)
 })

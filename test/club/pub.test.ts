@@ -1,8 +1,9 @@
 /**
- * Tests who gets into a club's pub: after an upgrade, after a restore, and as a program. Also heals a photo.
+ * Tests who gets into a club's pub: after an upgrade, after a restore, and as a program. Also tests its photos and routes.
  */
 import { createHash, randomBytes } from 'node:crypto'
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import fs, { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
@@ -237,4 +238,130 @@ test('refuses a misspelt option, and frees the port when its folder is in use', 
   const pub = await start(t)
   t.match(await startPub({ net, port: 0, folder: pub.folder }).catch(String) as string, /ERR_LOCKED/)
   t.equal(await pub.run('members'), '', 'the first pub goes on')
+})
+
+test('removes nobody, and lists all, when a word can mean several members', slow, async (t) => {
+  const pub = await start(t)
+  const [ann, spammer] = [await member(t, pub, 'Ann Lee'), await member(t, pub, 'Spam')]
+  const start9 = ann.keys.id.slice(0, 9)
+  for (const [name, word] of [
+    [start9, start9],
+    ['Ann\u200b Lee', 'Ann Lee'],
+    ['Ann \u00a0Lee', 'Ann Lee'],
+    ['\uff21nn Lee', 'Ann Lee']
+  ]) {
+    spammer.node.store.register(`${spammer.keys.id}/name`).write(name ?? '')
+    await spammer.node.store.settled()
+    const lines = (await pub.run('remove', word ?? '').catch(({ message }: Error) => message)).split('\n')
+    t.deepEqual(lines.slice(1).sort(), [`${ann.keys.id} Ann Lee`, `${spammer.keys.id} ${name}`].sort())
+  }
+  for (const word of ['', '@', '\u200b']) t.match(await pub.run('remove', word).catch(String), /No member has/)
+  spammer.node.store.register(`${spammer.keys.id}/name`).write(ann.keys.id)
+  await spammer.node.store.settled()
+  t.match(await pub.run('remove', ann.keys.id), /^Removed \S+ Ann Lee\n/, 'a whole identity always means one member')
+  t.equal(await tryLogin(pub, spammer.keys), 'in')
+})
+
+test('makes invitations of letters and digits only, which Markdown leaves whole', slow, async (t) => {
+  const pub = await start(t)
+  const links = [pub.invitationLink()]
+  for (let i = 0; i < 20; i += 1) links.push(await pub.run('new-invitation'))
+  t.deepEqual(links.filter((link) => !/=[A-Za-z\d]{22}$/.test(link)), [])
+})
+
+test('answers no malformed request with 500', slow, async (t) => {
+  const pub = await start(t)
+  const keys = JSON.parse(readFileSync(join(pub.folder, 'keys.json'), 'utf8')) as SsbKeys
+  const [login, failed] = [loginOf(pub, keys), [] as string[]]
+  for (const path of ['challenge', 'login', 'handover', 'handover/take', 'operator/remove']) {
+    for (const value of [{ toString: 0 }, [{ toString: 0 }], null, 7, '']) {
+      const challenge = await login.json('/club/challenge', { identity: keys.id })
+      const body = { identity: keys.id, origin: pub.origin, challenge, signature: value, id: value, box: value, who: value }
+      await login.json(`/club/${path}`, body).catch(({ status }: Refusal) => status < 500 || failed.push(path))
+    }
+  }
+  t.deepEqual(failed, [])
+})
+
+test("passes on a route's stream as it comes, until the caller leaves or is removed", slow, async (t) => {
+  const open = new Set<ReadableStreamDefaultController<Uint8Array>>()
+  function events(): Response {
+    let own: ReadableStreamDefaultController<Uint8Array>
+    const body = new ReadableStream<Uint8Array>({ start: (one) => void open.add(own = one), cancel: () => void open.delete(own) })
+    return new Response(body, { headers: [['set-cookie', 'a=1'], ['set-cookie', 'b=2']] })
+  }
+  const send = (text: string): void => open.forEach((one) => one.enqueue(Buffer.from(text)))
+  const [pub, keys] = [await start(t, undefined, { routes: { 'GET /events': events } }), await createKeys()]
+  const login = loginOf(pub, keys, { invitation: pub.invitation })
+  const response = await login.fetch('/events')
+  t.deepEqual([response.headers.getSetCookie(), response.url], [['a=1', 'b=2'], `${pub.origin}/events`])
+  const reader = response.body?.getReader()
+  send('first')
+  t.equal(Buffer.from((await reader?.read())?.value ?? []).toString(), 'first')
+  await reader?.cancel()
+  await login.fetch('/events', { method: 'HEAD' })
+  t.ok(await eventually(() => open.size === 0))
+
+  const text = (await login.fetch('/events')).text().catch(() => 'cut')
+  await pub.run('remove', keys.id)
+  send('secret')
+  t.equal(await text, 'cut')
+  t.ok(await eventually(() => open.size === 0))
+})
+
+/** Replaces a function of `node:fs` until the test ends. */
+function replaceInFs(t: Test, name: 'statSync' | 'statfsSync', replacement: (...given: never[]) => unknown): void {
+  const put = (value: unknown): void => {
+    Object.assign(fs, { [name]: value })
+    syncBuiltinESMExports()
+  }
+  const real = fs[name]
+  t.teardown(() => put(real))
+  put(replacement)
+}
+
+/** Resolves with `stored`, or with the code of the refusal. */
+function upload(login: Login, id: number, size = 20_000): Promise<string> {
+  const body = Buffer.alloc(size, 'ffd8ff', 'hex')
+  const path = `/club/photo?id=${String(id).padStart(32, '0')}&hash=${createHash('sha256').update(body).digest('hex')}`
+  return login.fetch(path, { method: 'PUT', body }).then(() => 'stored', (error: Refusal) => error.code)
+}
+
+test('reads no earlier photo for an upload, and still keeps the quota exactly', slow, async (t) => {
+  const pub = await start(t, undefined, { quotaBytes: 30 * 20_000 })
+  const login = loginOf(pub, await createKeys(), { invitation: pub.invitation })
+  const [{ statSync }, calls] = [fs, [] as number[]]
+  let count = 0
+  replaceInFs(t, 'statSync', (...given: Parameters<typeof statSync>) => {
+    if (String(given[0]).includes('photos')) count += 1
+    return statSync(...given)
+  })
+  for (let id = 0; id < 30; id += 1) {
+    count = 0
+    if (await upload(login, id) === 'stored') calls.push(count)
+  }
+  t.ok(calls.length === 30 && calls[29] === calls[1], `calls of stat: ${calls.join()}`)
+  t.equal(await upload(login, 30), 'quota')
+  const [name = ''] = readdirSync(pub.folder, { recursive: true, encoding: 'utf8' }).filter((path) => /0{32}$/.test(path))
+  rmSync(join(pub.folder, name))
+  t.deepEqual([await upload(login, 30), await upload(login, 31)], ['stored', 'quota'], 'after the operator has deleted a file')
+})
+
+test('warns of a filling disk, and takes no photo that would touch the reserve', async (t) => {
+  const pub = await start(t)
+  const login = loginOf(pub, await createKeys(), { invitation: pub.invitation })
+  const warnings: string[] = []
+  const onWarning = ({ message }: Error): number => warnings.push(message)
+  process.on('warning', onWarning)
+  t.teardown(() => void process.off('warning', onWarning))
+  const disk = { bsize: 1, blocks: 100e9, bavail: 500e6 + 20_000 }
+  replaceInFs(t, 'statfsSync', () => disk)
+  t.equal(await upload(login, 0), 'stored')
+  t.deepEqual([await upload(login, 1, 20_001), await upload(login, 2, 20_001)], ['pub-full', 'pub-full'])
+  t.deepEqual(warnings.map((text) => /takes no photos below|refuses photos/.exec(text)?.[0]), [
+    'takes no photos below',
+    'refuses photos'
+  ])
+  Object.assign(disk, { blocks: 0, bavail: 0 })
+  t.equal(await upload(login, 1), 'stored', 'a disk that tells no size')
 })

@@ -66,6 +66,6 @@ export async function switchAccount(user: string, keys: Keys, confirm: ConfirmSw
 /** Like `switchAccount`, for the keys from a file or a link. Their owner has joined before, and is not asked again. */
 export async function importAccount(user: string, keys: Keys, confirm: ConfirmSwitch): Promise<boolean> {
   const isSwitched = await switchAccount(user, keys, confirm)
-  if (isSwitched) new Notes(await identityOfKeys(keys)).set('use', 'chosen')
+  if (isSwitched) new Notes(await identityOfKeys(keys)).choose()
   return isSwitched
 }

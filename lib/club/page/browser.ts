@@ -45,6 +45,7 @@ type Browser = {
   localStorage: { getItem(key: string): string | null; setItem(key: string, value: string): void; removeItem(key: string): void }
   indexedDB: { open(name: string): Asked<Database>; deleteDatabase(name: string): Listenable }
   caches: {
+    keys(): Promise<string[]>
     open(name: string): Promise<Cache>
     match(path: string, options: { cacheName: string }): Promise<Response | undefined>
     delete(name: string): Promise<boolean>

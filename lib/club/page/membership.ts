@@ -28,6 +28,7 @@ export class Membership {
     const { keys, identity, net, notes } = account
     const proofs = () => ({ invitation: this.isChosen || this.#isJoining ? keptInvitation() : null, pass: notes.get('pass') })
     this.login = new Login({ keys, identity, net, origin: browser.location.origin, proofs })
+    if (this.isChosen) notes.addNet(net)
     // An account that has never joined does not connect, so its deletion must not wait for the pub.
     account.subscribe(() => account.isLeaving && notes.isUnused && account.noteRemoval())
     account.tab.status.subscribe(() => queueMicrotask(() => this.#followPub()))
@@ -36,8 +37,9 @@ export class Membership {
 
   /** Whether the user has joined with this account, or has brought it from another device or an older version. */
   get isChosen(): boolean {
-    const { notes, keys, isLeaving } = this.account
-    return notes.get('pass') !== null || notes.get('use') === 'chosen' || !canExport(keys) || (isLeaving && !notes.isUnused)
+    const { notes, keys, net, isLeaving } = this.account
+    if (isLeaving && !notes.isUnused) return true
+    return !notes.isForOtherNets(net) && (notes.get('pass') !== null || notes.get('use') === 'chosen' || !canExport(keys))
   }
 
   /** Whether the pub is connected, and its list of members is in reach. */
@@ -108,7 +110,10 @@ export class Membership {
   async #fetchPass(): Promise<void> {
     const { account } = this
     const { pass, invitationLink } = await this.login.json<{ pass: string; invitationLink: string }>('/club/me')
-    if (!account.isLeaving && !account.isDeleted) account.notes.set('pass', pass)
+    if (!account.isLeaving && !account.isDeleted) {
+      account.notes.set('pass', pass)
+      account.notes.addNet(account.net)
+    }
     this.invitationLink = invitationLink
     this.refusal = null
   }

@@ -82,7 +82,7 @@ export async function startClub(options: ClubOptions, { joinsUnasked }: { joinsU
   const clock = new PubClock()
   await clock.start()
   const account = await openAccount({ ...options, now: clock.now })
-  if (joinsUnasked) account.notes.set('use', 'chosen')
+  if (joinsUnasked) account.notes.choose()
   return new Club(account, clock, confirmSwitch)
 }
 

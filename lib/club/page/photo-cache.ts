@@ -1,6 +1,9 @@
 /**
  * Keeps an account's copies of photos in the browser, and fetches them from the pub.
+ *
+ * The pub still has other people's photos, so those copies give way whenever the device is full.
  */
+import { expendable } from '../../base/expendable.js'
 import type { Login } from '../shared/login.js'
 import { hashOf, type Photo } from '../shared/photo-rows.js'
 import { browser, type Cache } from './browser.js'
@@ -8,20 +11,33 @@ import { browser, type Cache } from './browser.js'
 /** Of other people's photos, a device keeps this many: those that it has fetched last. */
 const othersMax = 2000
 
+/** A full device drops the older half of them, and at least this many. */
+const droppedMin = 10
+
+const cachePrefix = 'photos '
+
 /** A photo is always looked up under its post's author, so nobody can claim another person's photo. */
 export const pathOf = (by: string, { id, hash }: Photo): string => `/club/photo?${new URLSearchParams({ by, id, hash })}`
 
 export class PhotoCache {
-  constructor(private readonly identity: string, private readonly login: Login) {}
+  constructor(private readonly identity: string, private readonly login: Login) {
+    expendable.add(makeRoom)
+  }
 
   async get(by: string, photo: Photo): Promise<Blob | undefined> {
-    const response = await browser.caches.match(pathOf(by, photo), { cacheName: `photos ${this.identity}` })
+    const response = await browser.caches.match(pathOf(by, photo), { cacheName: cachePrefix + this.identity })
     return response?.blob()
   }
 
   async put(by: string, photo: Photo, blob: Blob): Promise<void> {
-    const kept = await this.#open()
-    await kept.put(pathOf(by, photo), new Response(blob))
+    for (;;) {
+      try {
+        const kept = await this.#open()
+        return await kept.put(pathOf(by, photo), new Response(blob))
+      } catch (error) {
+        if ((error as Error).name !== 'QuotaExceededError' || !await makeRoom()) throw error
+      }
+    }
   }
 
   async delete(by: string, photo: Photo): Promise<void> {
@@ -51,8 +67,25 @@ export class PhotoCache {
   }
 
   #open(): Promise<Cache> {
-    return browser.caches.open(`photos ${this.identity}`)
+    return browser.caches.open(cachePrefix + this.identity)
   }
+}
+
+/** Drops older copies of other people's photos, for all accounts of this browser. Resolves with whether it has dropped any. */
+async function makeRoom(): Promise<boolean> {
+  let hasDropped = false
+  try {
+    for (const name of (await browser.caches.keys()).filter((one) => one.startsWith(cachePrefix))) {
+      const kept = await browser.caches.open(name)
+      const others = (await kept.keys()).filter(({ url }) => cachePrefix + new URL(url).searchParams.get('by') !== name)
+      for (const request of others.slice(0, Math.max(droppedMin, others.length / 2))) {
+        if (await kept.delete(request)) hasDropped = true
+      }
+    }
+  } catch {
+    // The write that needs the room reports its own failure.
+  }
+  return hasDropped
 }
 
 /** The type is fixed, because a browser would run the scripts in an SVG or HTML file. */

@@ -10,7 +10,7 @@ import { pathOf, type PhotoCache } from './photo-cache.js'
 
 const [pauseMsMin, pauseMsMax] = [500, 300_000]
 
-/** More would share a slow line until all of them time out, and would keep coming after the user has scrolled on. */
+/** More would share a slow line, so that all of them come late, and would keep coming after the user has scrolled on. */
 const downloadsMax = 2
 
 /** How far off the screen an image is near. The second also applies inside elements that scroll, and adds to the first. */

@@ -5,7 +5,9 @@
  * those that a restored pub has lost take the same way. The outbox only remembers, for the status
  * while offline, which photos the pub is known to lack.
  *
- * Asking costs little, but an upload costs a phone's data. So a photo that has failed is held back
+ * The answer grows with the number of photos, so it is not asked for again while only this device adds some.
+ *
+ * An upload costs a phone's data. So a photo that has failed is held back
  * for a pause that doubles, or until the reason may be gone: space was freed, or the network is back.
  */
 import type { Login } from '../shared/login.js'
@@ -14,6 +16,7 @@ import { Refusal, statuses } from '../shared/refusal.js'
 import type { Account, Session } from './account.js'
 import { OneAtATime } from './one-at-a-time.js'
 import { pathOf, type PhotoCache } from './photo-cache.js'
+import { isRefusedForDisk } from './status.js'
 
 const [pauseMsMin, pauseMsMax] = [15_000, 3_600_000]
 
@@ -23,6 +26,8 @@ export class PhotoUploads {
   readonly #sending: OneAtATime
   readonly #fetching = new OneAtATime(() => this.#fetchOwn())
   #atPub = new Set<string>()
+  /** Whether the pub was asked since the last connection or failure. */
+  #isAtPubKnown = false
   /** The photos that are held back, by ID. */
   readonly #held = new Map<string, { size: number; error: Error }>()
   /** The photos from other devices that this connection has tried to fetch. */
@@ -37,12 +42,14 @@ export class PhotoUploads {
     private readonly onChange: () => void
   ) {
     this.#sending = new OneAtATime(() => this.#attempt(), onChange)
-    let wasSaved = false
+    let [wasSaved, wasRefused] = [false, false]
     account.tab.status.subscribe(() => {
-      const { saved } = account.tab.status.value
+      const { saved, error } = account.tab.status.value
+      const isRefused = isRefusedForDisk(error)
       // The pub may just have got a deletion, which frees space.
-      if (saved && !wasSaved && this.error !== null) this.#request()
+      if ((saved && !wasSaved && this.error !== null) || (isRefused && !wasRefused)) this.#request()
       wasSaved = saved
+      wasRefused = isRefused
     })
   }
 
@@ -62,14 +69,14 @@ export class PhotoUploads {
     node.on('connect', () => {
       for (const [id, { error }] of this.#held) if (!(error instanceof Refusal)) this.#held.delete(id)
       this.#tried.clear()
+      this.#isAtPubKnown = false
       this.#request()
     })
     photoRows.watch((owner) => owner === this.account.identity && this.#request())
   }
 
-  setWaiting(id: string, isWaiting: boolean): void {
-    const others = this.#outbox.filter((other) => other !== id)
-    this.#outbox = isWaiting ? [...others, id] : others
+  noteWaiting(id: string): void {
+    this.#outbox = [...this.#outbox, id]
   }
 
   get #outbox(): string[] {
@@ -90,7 +97,10 @@ export class PhotoUploads {
     if (session === null || isLeaving || !tab.status.value.connected) return
     this.error = await this.#sendMissing(session.photoRows).catch((error: unknown) => error as Error)
     if (this.error === null) this.#endPauses()
-    else this.#pause ??= setTimeout(() => this.#endPause(), this.#pauseMs)
+    else {
+      this.#isAtPubKnown = false
+      this.#pause ??= setTimeout(() => this.#endPause(), this.#pauseMs)
+    }
     this.#fetching.request()
   }
 
@@ -110,23 +120,42 @@ export class PhotoUploads {
 
   /** Resolves with the first reason why a photo is still missing at the pub, or with null. */
   async #sendMissing(rows: PhotoRows): Promise<Error | null> {
-    const [photos, wasWaiting] = [rows.own(), this.#outbox]
-    const atPub = new Set(await this.login.json<string[]>('/club/photos'))
-    if ([...this.#atPub].some((id) => !atPub.has(id))) this.#held.clear()
-    this.#atPub = atPub
+    const [photos, wasWaiting] = [rows.own(), new Set(this.#outbox)]
+    if (!this.#isAtPubKnown || photos.some(({ id }) => !this.#atPub.has(id) && !wasWaiting.has(id))) await this.#askPub()
+    await this.#deleteAtPub(rows)
     const missing: Photo[] = []
     for (const photo of photos) {
-      if (!atPub.has(photo.id) && await this.kept.get(this.account.identity, photo) !== undefined) missing.push(photo)
+      if (!this.#atPub.has(photo.id) && await this.kept.get(this.account.identity, photo) !== undefined) missing.push(photo)
     }
-    const addedMeanwhile = this.#outbox.filter((id) => !wasWaiting.includes(id))
+    const addedMeanwhile = this.#outbox.filter((id) => !wasWaiting.has(id))
     this.#outbox = [...missing.map(({ id }) => id), ...addedMeanwhile]
     let first: Error | null = null
+    const done = new Set<string>()
     // The smallest comes first, because its refusal for lack of space stands for all others.
     for (const photo of missing.sort((a, b) => a.size - b.size)) {
       const error = this.#whyHeld(photo) ?? await this.#send(photo)
+      if (error === null) done.add(photo.id)
       first ??= error
     }
+    this.#outbox = this.#outbox.filter((id) => !done.has(id))
     return first
+  }
+
+  async #askPub(): Promise<void> {
+    this.#isAtPubKnown = true // A new connection during the wait takes this back.
+    const atPub = new Set(await this.login.json<string[]>('/club/photos'))
+    if ([...this.#atPub].some((id) => !atPub.has(id))) this.#held.clear()
+    this.#atPub = atPub
+  }
+
+  /** A pub whose disk is full refuses the tombstones that would free it. So it is also asked directly. */
+  async #deleteAtPub(rows: PhotoRows): Promise<void> {
+    const { identity, tab } = this.account
+    if (!isRefusedForDisk(tab.status.value.error)) return
+    for (const id of [...this.#atPub].filter((one) => rows.isDeleted(identity, one))) {
+      // An older pub has no such route, and obeys the tombstone once it has space.
+      await this.login.fetch(`/club/photo?id=${id}`, { method: 'DELETE' }).then(() => this.#atPub.delete(id), () => {})
+    }
   }
 
   /** A failure that is not about one photo, such as a full disk or a broken line, also holds back all that are as large. */
@@ -148,8 +177,6 @@ export class PhotoUploads {
         return error as Error
       }
     }
-    this.setWaiting(photo.id, false)
-    this.onChange()
     return null
   }
 

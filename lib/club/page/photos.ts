@@ -64,7 +64,7 @@ export class ClubPhotos {
       for (const photo of photos) {
         this.#session.photoRows.add(photo)
         added.push(photo)
-        this.uploads.setWaiting(photo.id, true)
+        this.uploads.noteWaiting(photo.id)
       }
       await write(photos)
     } catch (error) {

@@ -34,6 +34,10 @@ export type Summary = { status: ClubStatus; tone: 'good' | 'waiting' | 'bad'; er
 export const waiting = (status: ClubStatus): Summary => ({ status, tone: 'waiting', error: null })
 const bad = (status: ClubStatus, error: Error): Summary => ({ status, tone: 'bad', error })
 
+/** Whether the error of a node's status says that the pub cannot write to its disk. Its `cause` lists the codes of refusals. */
+export const isRefusedForDisk = (error: Error | null | undefined): boolean =>
+  Array.isArray(error?.cause) && error.cause.includes('disk')
+
 /** Sums up the status of `keepNode`. */
 export function nodeSummaryOf({ connected, synced, saved, error, converting }: NodeStatus, isLoaded: boolean): Summary {
   if (converting !== undefined) return waiting('converting')
@@ -42,7 +46,7 @@ export function nodeSummaryOf({ connected, synced, saved, error, converting }: N
   if (error?.code === 'ERR_LOST') return bad('lost', error)
   if (!isLoaded) return error === null ? waiting('loading') : bad('failed', error)
   if (!connected) return waiting(error?.code === 'ERR_RIGHT' ? 'not-admitted' : saved ? 'offline' : 'offline-unsent')
-  if (error !== null) return bad(error.code === 'ERR_FULL' ? 'full' : 'stuck', error)
+  if (error !== null) return bad(error.code === 'ERR_FULL' || isRefusedForDisk(error) ? 'full' : 'stuck', error)
   if (!saved) return waiting('sending')
   return synced ? { status: 'synced', tone: 'good', error: null } : waiting('fetching')
 }

@@ -13,7 +13,8 @@ export class Handovers {
   readonly routes: MemberRoutes = {
     'POST /club/handover': async ({ member, request }) => {
       const { id, box } = await readJson(request)
-      this.#byMember.set(member, { id: String(id), box, expiresAt: Date.now() + lifetimeMs })
+      if (typeof id !== 'string') throw new Refusal(400, 'The ID of a handover must be a string.')
+      this.#byMember.set(member, { id, box, expiresAt: Date.now() + lifetimeMs })
     }
   }
 

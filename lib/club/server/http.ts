@@ -2,12 +2,17 @@
  * Answers HTTP requests from a table of routes, such as `{ 'GET /time': () => Date.now() }`.
  */
 import { once } from 'node:events'
-import { createServer, type IncomingMessage, type Server } from 'node:http'
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { Readable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import type { OwnBytes } from '../../base/base64.js'
 import { warn } from '../../base/warn.js'
 import type { Identity } from '../../entries/signed.js'
+import { answerMsMax, idleMsMax } from '../shared/patient-fetch.js'
+import { photoBytesMax } from '../shared/photo-rows.js'
 import { isCode, Refusal } from '../shared/refusal.js'
+import { isUnwritable } from './disk-space.js'
 
 /** Routes for everybody, by method and path. Each returns a `Response` or a value for JSON, or throws a `Refusal`. */
 export type PublicRoutes = Record<string, (call: { request: IncomingMessage; query: URLSearchParams }) => unknown>
@@ -20,7 +25,7 @@ export type MemberRoutes = Record<
 
 export type Listening = { server: Server; url: string; serve: (routes: PublicRoutes) => void; stop: () => void }
 
-type Answer = { status: number; headers: Record<string, string>; body: Buffer | string }
+type Answer = { status: number; headers: Record<string, string | string[]>; body: Readable | string }
 
 const safeHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff', 'referrer-policy': 'same-origin' }
 
@@ -28,11 +33,14 @@ const safeHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'no
 export async function listen(port: number | string, address: string): Promise<Listening> {
   let serve: Listening['serve'] = () => {}
   const served = new Promise<PublicRoutes>((resolve) => serve = resolve)
-  const server = createServer((request, response) => {
+  // Node's own limit of five minutes would cut a large photo on a slow line.
+  const server = createServer({ requestTimeout: answerMsMax(photoBytesMax) }, (request, response) => {
     served.then((routes) => answer(routes, request)).catch(refusalOf)
-      .then(({ status, headers, body }) => response.writeHead(status, { ...safeHeaders, ...headers }).end(body))
+      .then((answered) => send(answered, response))
       .catch((error: unknown) => {
-        log(error) // A route has thrown a `Refusal` with a status that HTTP does not have.
+        // A route's stream has failed, or its `Refusal` has a status that HTTP does not have.
+        const hasLeft = (error as NodeJS.ErrnoException | null)?.code === 'ERR_STREAM_PREMATURE_CLOSE'
+        if (!hasLeft && !(error instanceof Refusal)) log(error)
         response.destroy()
       })
   })
@@ -58,11 +66,27 @@ async function answer(routes: PublicRoutes, request: IncomingMessage): Promise<A
   const result = await route({ request, query })
   const response = result instanceof Response ? result : Response.json(result ?? null)
   const headers: Answer['headers'] = {}
-  response.headers.forEach((value, name) => headers[name] = value)
-  return { status: response.status, headers, body: Buffer.from(await response.arrayBuffer()) }
+  response.headers.forEach((value, name) => headers[name] = name === 'set-cookie' ? response.headers.getSetCookie() : value)
+  if (!(result instanceof Response)) return { status: 200, headers, body: await response.text() }
+  return { status: response.status, headers, body: response.body === null ? '' : Readable.fromWeb(response.body) }
+}
+
+/** Passes a stream on as it comes, and cancels it when the caller leaves. */
+async function send({ status, headers, body }: Answer, response: ServerResponse): Promise<void> {
+  response.writeHead(status, { ...safeHeaders, ...headers })
+  if (typeof body === 'string') response.end(body)
+  else if (response.req.method === 'HEAD' || response.destroyed) {
+    body.on('error', log).destroy()
+    response.end()
+  } else {
+    response.flushHeaders()
+    await pipeline(body, response)
+  }
 }
 
 function refusalOf(error: unknown): Answer {
+  // The log has this already (disk-space.ts).
+  if (isUnwritable(error)) return refusalOf(new Refusal(507, "The pub's disk is full. Tell the operator.", 'pub-full'))
   if (!(error instanceof Refusal)) {
     log(error)
     return refusalOf(new Refusal(500, 'The pub has a problem. Its log says more.', 'pub-failed'))
@@ -75,21 +99,31 @@ function log(error: unknown): void {
   warn(`A request to the club's pub has failed: ${error instanceof Error ? error.stack : String(error)}`)
 }
 
-/** Resolves with a request's body. Refuses it as soon as it has more than `bytesMax`. */
+/** Resolves with a request's body. Refuses it as soon as it has more than `bytesMax`, and ends it if it stands still. */
 export function readBody(request: IncomingMessage, bytesMax: number): Promise<Buffer & OwnBytes> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = []
     let size = 0
-    const onCut = (): void => reject(new Refusal(400, 'The request was cut short.'))
+    let idle: ReturnType<typeof setTimeout> | undefined
+    function expectBytes(): void {
+      clearTimeout(idle)
+      idle = setTimeout(() => request.destroy(), idleMsMax).unref()
+    }
+    function onClose(): void {
+      clearTimeout(idle)
+      reject(new Refusal(400, 'The request was cut short.'))
+    }
+    expectBytes()
     // The rest of a large body is read and dropped. Otherwise a browser would not show the answer.
     request.on('data', (chunk: Buffer) => {
+      expectBytes()
       size += chunk.length
       if (size <= bytesMax) chunks.push(chunk)
       else reject(new Refusal(413, `This is too large. The pub takes up to ${bytesMax / 1000} kB.`, 'too-large'))
     })
     request.on('end', () => resolve(Buffer.concat(chunks)))
-    request.on('close', onCut)
-    if (request.destroyed) onCut()
+    request.on('close', onClose)
+    if (request.destroyed) onClose()
   })
 }
 

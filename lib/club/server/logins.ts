@@ -35,9 +35,24 @@ export class Logins {
   guard(routes: MemberRoutes): PublicRoutes {
     const guarded: PublicRoutes = {}
     for (const [path, route] of Object.entries(routes)) {
-      guarded[path] = (call) => route({ ...call, member: this.#memberOf(call.request) })
+      guarded[path] = async (call) => {
+        const member = this.#memberOf(call.request)
+        const result = await route({ ...call, member })
+        return result instanceof Response ? this.#whileMember(member, result) : result
+      }
     }
     return guarded
+  }
+
+  /** An answer can be a stream that stays open for days. It must not outlast a removal. */
+  #whileMember(member: Identity, response: Response): Response {
+    const guard = new TransformStream({
+      transform: (chunk, stream) => {
+        this.members.check(member)
+        stream.enqueue(chunk)
+      }
+    })
+    return response.body === null ? response : new Response(response.body.pipeThrough(guard), response)
   }
 
   #memberOf(request: IncomingMessage): Identity {

@@ -10,7 +10,7 @@
  * A member is followed, and not unconfirmed. Every member's device holds these rows too, so a pub
  * that is restored from an old backup gets them back.
  */
-import { createHmac, randomUUID } from 'node:crypto'
+import { createHmac, randomBytes, randomUUID } from 'node:crypto'
 import type { Store } from '../../../index.js'
 import { signBytes, verifyBytes, type FollowGraph, type Identity, type SsbKeys } from '../../entries/signed.js'
 import { Refusal, statuses } from '../shared/refusal.js'
@@ -21,15 +21,21 @@ type Settings = { store: Store; graph: FollowGraph; keys: SsbKeys; net: string; 
 /** `joinedAt` is null for those who joined up to version 0.9.0. */
 export type Listed = { identity: Identity; name: string; joinedAt: number | null; isUnconfirmed: boolean }
 
+/** Markdown and messengers take `_` for emphasis, or leave it out of a link. */
+const isPlain = (invitation: string): boolean => /^[A-Za-z\d]+$/.test(invitation)
+
+export function newFirstInvitation(): string {
+  const invitation = randomBytes(16).toString('base64url')
+  return isPlain(invitation) ? invitation : newFirstInvitation()
+}
+
 export class Members {
   constructor(private readonly settings: Settings) {}
 
   /** The secret in the invitation link. Its version is public, but only the pub can derive it from that. */
   get invitation(): string {
-    const { keys, firstInvitation } = this.settings
     const version = this.#row('invitation').value
-    if (typeof version !== 'string') return firstInvitation
-    return createHmac('sha256', keys.private).update(`invitation ${firstInvitation} ${version}`).digest('base64url').slice(0, 22)
+    return typeof version === 'string' ? this.#invitationOf(version) : this.settings.firstInvitation
   }
 
   isInvitation(given: unknown): boolean {
@@ -118,7 +124,9 @@ export class Members {
   }
 
   async replaceInvitation(): Promise<void> {
-    this.#row('invitation').write(randomUUID())
+    let version = randomUUID()
+    while (!isPlain(this.#invitationOf(version))) version = randomUUID()
+    this.#row('invitation').write(version)
     await this.settings.store.settled({ disk: true })
   }
 
@@ -130,6 +138,11 @@ export class Members {
     store.on('change', ({ name }) => {
       if (name === `${keys.id}/blocks` || name === `${keys.id}/unconfirmed`) listener()
     })
+  }
+
+  #invitationOf(version: string): string {
+    const { keys, firstInvitation } = this.settings
+    return createHmac('sha256', keys.private).update(`invitation ${firstInvitation} ${version}`).digest('base64url').slice(0, 22)
   }
 
   #hopsTo(identity: Identity): number | undefined {

@@ -6,7 +6,8 @@ import { isObject } from '../../base/json.js'
 import { Login } from '../shared/login.js'
 import { Refusal } from '../shared/refusal.js'
 import { readValue } from './data-folder.js'
-import type { ListedForOperator, Named } from './operator-routes.js'
+import { lineOf, type Named } from './names.js'
+import type { ListedForOperator } from './operator-routes.js'
 
 const usage = `Usage: node club/operator.js COMMAND [--data FOLDER]
 
@@ -18,11 +19,6 @@ const usage = `Usage: node club/operator.js COMMAND [--data FOLDER]
 
 type Invitation = { invitationLink: string }
 type Command = (login: Login, given: { who: string; isLong: boolean }) => Promise<string[]>
-
-/** A member's name comes last, and must not move the cursor, or begin a line of its own. */
-function lineOf({ identity, name }: Named, ...columns: string[]): string {
-  return [identity, ...columns, name.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, '?')].join(' ').trim()
-}
 
 function longLineOf(member: ListedForOperator): string {
   const joined = member.joinedAt === null ? 'unknown' : `${new Date(member.joinedAt).toISOString().slice(0, 16)}Z`

@@ -9,9 +9,17 @@ import type { OwnBytes } from '../../base/base64.js'
 import { identityOf, type Identity } from '../../entries/signed.js'
 import { isPhotoId } from '../shared/photo-rows.js'
 
+/** Each file counts as this large at least, so that a quota also bounds the number of files. */
+const fileBytesMin = 20_000
+
+/** What a file of this size counts for its owner's quota. A missing file has the size null. */
+export const countedBytes = (size: number | null): number => (size === null ? 0 : Math.max(size, fileBytesMin))
+
 export class PhotoFiles {
   readonly #folder: string
   readonly #incoming: string
+  /** The counted bytes of each owner whose files were read, so that an upload need not read them again. */
+  readonly #usedBytes = new Map<string, number>()
 
   constructor(folder: string) {
     this.#folder = folder
@@ -34,6 +42,19 @@ export class PhotoFiles {
     return statSync(this.#pathOf(owner, id), { throwIfNoEntry: false })?.size ?? null
   }
 
+  /** Returns the sizes of an owner's files by their IDs, as they are on the disk now. */
+  scan(owner: string): Map<string, number | null> {
+    const sizes = new Map(this.idsOf(owner).map((id) => [id, this.sizeOf(owner, id)]))
+    this.#usedBytes.set(owner, [...sizes.values()].reduce<number>((sum, size) => sum + countedBytes(size), 0))
+    return sizes
+  }
+
+  /** What an owner's files count for the quota. Only `scan` notices files that the operator has added or deleted. */
+  usedBytesOf(owner: string): number {
+    if (!this.#usedBytes.has(owner)) this.scan(owner)
+    return this.#usedBytes.get(owner) ?? 0
+  }
+
   /** Resolves with a photo's bytes, or with null. */
   async read(owner: string, id: string): Promise<(Buffer & OwnBytes) | null> {
     try {
@@ -54,7 +75,7 @@ export class PhotoFiles {
       await writeFile(fresh, bytes, { flush: true })
       if (!isWanted()) return false
       mkdirSync(this.#pathOf(owner), { recursive: true })
-      renameSync(fresh, this.#pathOf(owner, id))
+      this.#change(owner, id, bytes.length, (path) => renameSync(fresh, path))
       await Promise.all([flushFolder(this.#pathOf(owner)), flushFolder(this.#folder)])
       return true
     } finally {
@@ -63,11 +84,19 @@ export class PhotoFiles {
   }
 
   delete(owner: string, id: string): void {
-    rmSync(this.#pathOf(owner, id), { force: true })
+    this.#change(owner, id, null, (path) => rmSync(path, { force: true }))
   }
 
   deleteAllOf(owner: string): void {
+    this.#usedBytes.delete(owner)
     rmSync(this.#pathOf(owner), { recursive: true, force: true })
+  }
+
+  /** Runs a change after which a file has `size`, and keeps count of it. */
+  #change(owner: string, id: string, size: number | null, change: (path: string) => void): void {
+    const [used, before] = [this.#usedBytes.get(owner), this.sizeOf(owner, id)]
+    change(this.#pathOf(owner, id))
+    if (used !== undefined) this.#usedBytes.set(owner, used - countedBytes(before) + countedBytes(size))
   }
 
   /** An identity can contain a slash, and some file systems ignore case. So its folder is named in hex. */

@@ -4,6 +4,7 @@
  * 1. A photo is stored under the member who uploads it. Its file is replaced only by the bytes that
  *    its owner's signed row names, which heals a damaged file.
  * 2. It is deleted only for its owner's tombstone (shared/photo-rows.ts), or when its owner is removed.
+ *    A full disk takes no tombstone, so the owner can also ask by a request.
  * 3. A deleted photo cannot be uploaded again, for example by a device that was offline.
  */
 import type { IncomingMessage } from 'node:http'
@@ -11,15 +12,18 @@ import type { OwnBytes } from '../../base/base64.js'
 import { isIdentity, type Identity } from '../../entries/signed.js'
 import { hashOf, isPhotoId, photoBytesMax, type PhotoRows } from '../shared/photo-rows.js'
 import { Refusal, statuses } from '../shared/refusal.js'
+import type { DiskSpace } from './disk-space.js'
 import { readBody, type MemberRoutes } from './http.js'
 import type { Members } from './members.js'
-import type { PhotoFiles } from './photo-files.js'
+import { countedBytes, type PhotoFiles } from './photo-files.js'
 
 /** A member's uploads at one time. Each is held in memory. */
 const uploadsMax = 8
 
-/** Each file counts as this large at least, so that a quota also bounds the number of files. */
-const fileBytesMin = 20_000
+function checkedId(id: unknown): string {
+  if (isPhotoId(id)) return id
+  throw new Refusal(400, 'The ID of a photo must have 32 hexadecimal digits.')
+}
 
 export class Photos {
   /** The number of running uploads of each member. */
@@ -28,11 +32,14 @@ export class Photos {
   readonly routes: MemberRoutes = {
     'GET /club/photos': ({ member }) => this.#wholeIdsOf(member),
     'GET /club/photo': ({ query }) => this.#download(query.get('by'), query.get('id')),
-    'PUT /club/photo': ({ member, query, request }) => this.#upload(member, query.get('id'), query.get('hash'), request)
+    'PUT /club/photo': ({ member, query, request }) =>
+      this.#upload(member, checkedId(query.get('id')), query.get('hash'), request),
+    'DELETE /club/photo': ({ member, query }) => this.files.delete(member, checkedId(query.get('id')))
   }
 
   constructor(
     private readonly files: PhotoFiles,
+    private readonly disk: DiskSpace,
     private readonly rows: PhotoRows,
     private readonly members: Members,
     private readonly quotaBytes: number
@@ -62,10 +69,8 @@ export class Photos {
 
   /** Leaves out a file that has another size than its row, as after an interrupted copy. Its owner then sends it again. */
   #wholeIdsOf(owner: Identity): string[] {
-    return this.files.idsOf(owner).filter((id) => {
-      const row = this.rows.get(owner, id)
-      return row === null || row.size === this.files.sizeOf(owner, id)
-    })
+    const isWhole = ([id, size]: [string, number | null]): boolean => (this.rows.get(owner, id)?.size ?? size) === size
+    return [...this.files.scan(owner)].filter(isWhole).map(([id]) => id)
   }
 
   async #download(owner: unknown, id: unknown): Promise<Response> {
@@ -75,16 +80,12 @@ export class Photos {
     return new Response(bytes, { headers: { 'content-type': 'image/jpeg' } })
   }
 
-  async #upload(owner: Identity, id: unknown, hash: unknown, request: IncomingMessage): Promise<void> {
-    if (!isPhotoId(id)) throw new Refusal(400, 'The ID of a photo must have 32 hexadecimal digits.')
+  async #upload(owner: Identity, id: string, hash: unknown, request: IncomingMessage): Promise<void> {
     const running = this.#uploads.get(owner) ?? 0
     if (running >= uploadsMax) throw new Refusal(429, 'You are sending too many photos at once. The others wait.', 'too-many')
     this.#uploads.set(owner, running + 1)
     try {
       await this.#store(owner, id, hash, await readBody(request, photoBytesMax))
-    } catch (error) {
-      const isFull = (error as NodeJS.ErrnoException).code === 'ENOSPC'
-      throw isFull ? new Refusal(507, "The pub's disk is full. Tell the operator.", 'pub-full') : error
     } finally {
       this.#uploads.set(owner, (this.#uploads.get(owner) ?? 1) - 1)
     }
@@ -93,11 +94,12 @@ export class Photos {
   async #store(owner: Identity, id: string, hash: unknown, bytes: Buffer & OwnBytes): Promise<void> {
     if (await hashOf(bytes) !== hash) throw new Refusal(400, 'The photo does not match its hash, so it was not stored.')
     if (bytes.toString('hex', 0, 3) !== 'ffd8ff') throw new Refusal(415, 'The pub takes only JPEG photos.')
-    const isStored = await this.files.put(owner, id, bytes, () => {
+    const isWanted = (): boolean => {
       if (this.files.sizeOf(owner, id) !== null && this.rows.get(owner, id)?.hash !== hash) return false
       this.#checkWanted(owner, id, bytes.length)
       return true
-    })
+    }
+    const isStored = isWanted() && await this.disk.forPhoto(bytes.length, () => this.files.put(owner, id, bytes, isWanted))
     if (isStored || (await this.files.read(owner, id))?.equals(bytes) === true) return
     throw new Refusal(409, 'Another photo has this ID, and was not replaced.')
   }
@@ -105,9 +107,13 @@ export class Photos {
   #checkWanted(owner: Identity, id: string, size: number): void {
     this.members.check(owner)
     if (this.rows.isDeleted(owner, id)) throw new Refusal(statuses.gone, 'This photo was deleted.')
-    if (this.files.sizeOf(owner, id) === size) return // A repeated upload takes no space, even if the quota was lowered.
-    const others = this.files.idsOf(owner).filter((other) => other !== id).map((other) => this.files.sizeOf(owner, other) ?? 0)
-    if ([size, ...others].reduce((sum, one) => sum + Math.max(one, fileBytesMin), 0) <= this.quotaBytes) return
-    throw new Refusal(507, `Your ${this.quotaBytes / 1e6} MB for photos are used up. Delete some older photos.`, 'quota')
+    const { files, quotaBytes } = this
+    const before = files.sizeOf(owner, id)
+    if (before === size) return // A repeated upload takes no space, even if the quota was lowered.
+    const fits = (): boolean => files.usedBytesOf(owner) - countedBytes(before) + countedBytes(size) <= quotaBytes
+    if (fits()) return
+    files.scan(owner) // The operator may have deleted files.
+    if (fits()) return
+    throw new Refusal(507, `Your ${quotaBytes / 1e6} MB for photos are used up. Delete some older photos.`, 'quota')
   }
 }

@@ -1,7 +1,6 @@
 /**
  * Starts a club's pub: the server that keeps and forwards its members' posts and photos. It cannot alter them.
  */
-import { randomBytes } from 'node:crypto'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { GivenLimits, Store } from '../../../index.js'
@@ -11,11 +10,12 @@ import { createNode, ws, type GossipNode } from '../../entries/node.js'
 import { createKeys, followGraph, signed, type SsbKeys } from '../../entries/signed.js'
 import { PhotoRows } from '../shared/photo-rows.js'
 import { checkKeysAreKept, keptValue, writeValue } from './data-folder.js'
+import { DiskSpace } from './disk-space.js'
 import { Gate } from './gate.js'
 import { Handovers } from './handovers.js'
 import { listen, type Listening, type MemberRoutes, type PublicRoutes } from './http.js'
 import { Logins } from './logins.js'
-import { Members } from './members.js'
+import { Members, newFirstInvitation } from './members.js'
 import { operatorRoutes } from './operator-routes.js'
 import { checkedOrigin, Origins } from './origins.js'
 import { PhotoFiles } from './photo-files.js'
@@ -96,7 +96,7 @@ export async function openPub(options: ClubPubOptions): Promise<ClubPub> {
   const givenOrigin = origin === undefined ? null : checkedOrigin(origin)
   checkKeysAreKept(folder)
   const keys = keptValue(folder, 'keys', await createKeys())
-  const firstInvitation = keptValue(folder, 'invitation', randomBytes(16).toString('base64url'))
+  const firstInvitation = keptValue(folder, 'invitation', newFirstInvitation())
   const http = await listen(port, address)
   try {
     return await serve(options, { folder, keys, firstInvitation, origins: new Origins(givenOrigin, http.url), http })
@@ -110,6 +110,7 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
   const { net, limits, membersMax = 500, quotaBytes = 200e6, routes, publicRoutes } = options
   const graph = followGraph({ hops: 1 })
   const me = await signed({ keys, follow: graph })
+  const disk = new DiskSpace(folder)
   const node = createNode({
     signed: me,
     net,
@@ -124,6 +125,7 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
   })
   const { store } = node
   limitWarnings(node)
+  disk.watch(store)
   const members = new Members({ store, graph, keys, net, firstInvitation, membersMax })
   const gate = new Gate(members, origins, () => store.reauthorize())
   const invitationLink = (): string => `${origins.main}/#invitation=${members.invitation}`
@@ -133,7 +135,8 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
     members.watch(() => store.reauthorize())
     await node.ready()
     const rows = new PhotoRows(store, me)
-    const photos = new Photos(new PhotoFiles(join(folder, 'photos')), rows, members, quotaBytes)
+    const files = new PhotoFiles(join(folder, 'photos'))
+    const photos = new Photos(files, disk, rows, members, quotaBytes)
     const [logins, handovers] = [new Logins(net, origins, members), new Handovers()]
     http.serve({
       ...gate.publicRoutes, // An app of 0.9.0 may have a `/members` of its own.
@@ -145,15 +148,13 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
         ...routes,
         ...photos.routes,
         ...handovers.routes,
-        ...operatorRoutes({ operator: keys.id, members, rows, invitationLink }),
-        'GET /club/me': async ({ member }) => {
-          // The link is read before the wait, so that a removal meanwhile does not hand out its successor.
-          const link = invitationLink()
-          return { pass: await members.passOf(member), invitationLink: link }
-        }
+        ...operatorRoutes({ operator: keys.id, store, members, files, disk, rows, invitationLink }),
+        // The link is read before the wait, so that a removal meanwhile does not hand out its successor.
+        'GET /club/me': async ({ member }) => ({ invitationLink: invitationLink(), pass: await members.passOf(member) })
       })
     })
     writeValue(folder, 'running', { url: http.url, origin: origins.main, net })
+    disk.keepSpare()
   } catch (error) {
     await node.close()
     throw error
@@ -161,6 +162,7 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
 
   async function close(): Promise<void> {
     http.stop() // The server stops first. Otherwise it would answer a page that dials again with 404.
+    disk.close()
     rmSync(join(folder, 'running.json'), { force: true })
     await node.close()
   }

@@ -6,6 +6,7 @@
  */
 import { misuse } from '../../base/errors.js'
 import { signBytes, type Keys, type SignBytesOptions } from '../../entries/signed.js'
+import { patientFetch } from './patient-fetch.js'
 import { isCode, Refusal, statuses } from './refusal.js'
 
 /** The options of `Login`. */
@@ -29,8 +30,6 @@ export function loginText(net: string, origin: unknown, challenge: unknown): Omi
 
 /** Two devices that log in at the same moment can use up each other's challenge. */
 const attemptsMax = 3
-
-const requestMsMax = 120_000
 
 /** Calls a pub's routes as a member, from a program of your own. */
 export class Login {
@@ -86,10 +85,13 @@ export async function post(url: string, body: unknown): Promise<unknown> {
 }
 
 async function request(url: string, options: RequestInit): Promise<Response> {
-  const response = await fetch(url, { signal: AbortSignal.timeout(requestMsMax), redirect: 'error', ...options })
+  const response = await patientFetch(url, { redirect: 'error', ...options })
   if (response.ok) return response
   const code = response.headers.get('club-refusal')
   // A proxy's error page is no sentence for a user.
-  if (code === null) throw new Error(`The club cannot be reached (HTTP status ${response.status}). Try again later.`)
+  if (code === null) {
+    void response.body?.cancel().catch(() => {})
+    throw new Error(`The club cannot be reached (HTTP status ${response.status}). Try again later.`)
+  }
   throw new Refusal(response.status, await response.text(), isCode(code) ? code : undefined)
 }

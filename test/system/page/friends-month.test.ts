@@ -235,6 +235,8 @@ test('says why a picture, an account file, a full quota or a wrong origin is ref
   writeFileSync(stored, Buffer.alloc(readFileSync(stored).length))
   const filler = stored.slice(0, -32) + '0'.repeat(32)
   writeFileSync(filler, Buffer.alloc(990_000 - Math.max(readFileSync(stored).length, 20_000)))
+  await ann.reload() // The pub reads its folder again when a page connects.
+  await says(ann, 'Up to date')
   await post(ann, 'One too many', await landscape(ann, 90))
   await says(ann, 'Your 1 MB for photos are used up')
   const bob = await join(t, pub.url, 'Bob')

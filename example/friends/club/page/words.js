@@ -17,8 +17,8 @@ const sentences = {
   'not-admitted': 'The pub has not let you in yet. Your changes stay here.',
   offline: 'Offline. Nothing waits to be sent.',
   'offline-unsent': 'Offline. Your changes will be sent later.',
-  full: 'The pub or this device is full, so some changes wait.',
-  stuck: 'Some changes do not pass: {cause}',
+  full: 'The pub or this device is full, so some changes wait. Delete some older photos or posts, or tell the operator.',
+  stuck: 'Some changes do not pass. {cause}',
   'photo-unsent': 'A photo was not sent. {cause}',
   'photos-unchecked': 'Your photos could not be checked. {cause}',
   sending: 'Sending…',
@@ -34,13 +34,22 @@ const problems = new Map([
   ['ERR_CLOSED', 'Another tab has taken over. Click here, and try again.']
 ])
 
+/** Explains the status `stuck`. The message of its error is for programmers. */
+function obstacleOf(error) {
+  if (error?.code === 'ERR_TIMEOUT') return 'The connection is too slow. They are sent when it is better.'
+  if (Array.isArray(error?.cause) && error.cause.includes('skew')) {
+    return "They are dated in the future, and wait until then. If this device's clock is right, tell the operator."
+  }
+  return 'Nothing is lost. Reload the page, and tell the operator if that does not help.'
+}
+
 /**
  * Returns the sentence for `club.value`.
  *
  * @param {Pick<import('pull-gossip/club').ClubState, 'status' | 'error'> & { converting?: { done: number, total: number } }} state
  */
 export function sentenceOf({ status, error, converting }) {
-  const sentence = sentences[status].replace('{cause}', () => problemOf(error))
+  const sentence = sentences[status].replace('{cause}', () => (status === 'stuck' ? obstacleOf(error) : problemOf(error)))
   return converting === undefined ? sentence : `${sentence} ${Math.floor(100 * converting.done / converting.total)} %`
 }
 
