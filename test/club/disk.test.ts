@@ -2,7 +2,7 @@
  * Tests a club's pub on a real file system of 8 MB.
  */
 import { createHash, randomBytes } from 'node:crypto'
-import { appendFileSync, readdirSync, rmSync } from 'node:fs'
+import { appendFileSync, existsSync, readdirSync, rmSync } from 'node:fs'
 import test, { type Test } from 'tape'
 import { Login, operate, startPub, type Refusal } from '../../lib/entries/club-server.js'
 import { createNode } from '../../lib/entries/node.js'
@@ -69,6 +69,7 @@ test('takes deletions, removals and a restart when photos or another program fil
     fillDisk(disk)
     do {
       while (await isWritable()) pub.store.register(`${pub.store.host.slice(0, 53)}/${posts += 1}`).write('x'.repeat(8000))
+      await eventually(() => !existsSync(`${folder}/journal/journal.new`)) // A compaction gives its space back.
     } while (await isWritable())
   }
 
@@ -94,7 +95,7 @@ test('takes deletions, removals and a restart when photos or another program fil
   await exhaust()
   t.equal(await member(t, link, 'Eve').catch((error: Refusal) => error.code), 'pub-full')
   await bob.login.fetch(`/club/photo?id=${caras}`, { method: 'DELETE' })
-  t.equal(await isWritable(), false, "nobody deletes another member's photo")
+  t.equal(photoCount(), ids.length, "nobody deletes another member's photo")
   await bob.login.fetch(`/club/photo?id=${ids[1]}`, { method: 'DELETE' })
   t.ok(await isWritable())
 

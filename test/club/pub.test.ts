@@ -348,14 +348,15 @@ test('reads no earlier photo for an upload, and still keeps the quota exactly', 
 })
 
 test('warns of a filling disk, and takes no photo that would touch the reserve', async (t) => {
+  const disk = { bsize: 1, blocks: 100e9, bavail: 1e9 }
+  replaceInFs(t, 'statfsSync', () => disk)
   const pub = await start(t)
   const login = loginOf(pub, await createKeys(), { invitation: pub.invitation })
   const warnings: string[] = []
   const onWarning = ({ message }: Error): number => warnings.push(message)
   process.on('warning', onWarning)
   t.teardown(() => void process.off('warning', onWarning))
-  const disk = { bsize: 1, blocks: 100e9, bavail: 500e6 + 20_000 }
-  replaceInFs(t, 'statfsSync', () => disk)
+  disk.bavail = 500e6 + 20_000
   t.equal(await upload(login, 0), 'stored')
   t.deepEqual([await upload(login, 1, 20_001), await upload(login, 2, 20_001)], ['pub-full', 'pub-full'])
   t.deepEqual(warnings.map((text) => /takes no photos below|refuses photos/.exec(text)?.[0]), [
