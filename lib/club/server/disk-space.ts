@@ -9,12 +9,16 @@
 import { randomBytes } from 'node:crypto'
 import { appendFileSync, statfsSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import type { Store } from '../../../index.js'
 import { isGossipError } from '../../base/errors.js'
 import { warn } from '../../base/warn.js'
 import { Refusal } from '../shared/refusal.js'
 
 const [reserveBytesMax, spareBytesMax] = [500e6, 2e6]
+
+/** An attempt can meet a write that began before there was room, or a compaction that takes the room for a moment. */
+const [attemptsMax, attemptPauseMs] = [10, 500]
 
 const reviewMs = 60_000
 
@@ -81,11 +85,18 @@ export class DiskSpace {
   /** Runs an operator's write. If the journal refuses it, `makeRoom` is called, and it is repeated with all of the spare space. */
   async forOperator(write: () => Promise<void>, makeRoom: () => Promise<void>): Promise<void> {
     try {
-      await write()
-    } catch (error) {
-      if (!isUnwritable(error)) throw error
-      this.#shrinkSpare(0)
-      await makeRoom().then(write).finally(() => this.#review())
+      for (let attempt = 1;; attempt += 1) {
+        try {
+          if (attempt > 1) await makeRoom()
+          return await write()
+        } catch (error) {
+          if (!isUnwritable(error) || attempt === attemptsMax) throw error
+          this.#shrinkSpare(0)
+          if (attempt > 1) await sleep(attemptPauseMs)
+        }
+      }
+    } finally {
+      this.#review()
     }
   }
 
