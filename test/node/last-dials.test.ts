@@ -178,15 +178,16 @@ test('a node warns with the cause when the server of its last dial has another k
   t.match(warnings.join(), /may be lost.*same option key/)
 })
 
-test('a node warns when its server closes at the same time, without the last write', async (t) => {
-  const [network, warnings] = [networkOf(), warningsIn(t)]
+test('a node emits undelivered when its server closes at the same time, without the last write', async (t) => {
+  const [network, missing] = [networkOf(), [] as string[]]
   const server = await serverOf(t, network)
   const job = nodeOf(t, 'job', { connect: 'memory://server', limits: patient, transports: { memory: network } })
+  job.store.on('undelivered', (hosts) => missing.push(...hosts))
   await Promise.all([job.ready(), until('the server is in sync', () => server.store.peers()[0]?.synced === true)])
   const closed = server.close()
   job.store.counter('calls').increment()
   await Promise.all([closed, job.close()])
-  t.deepEqual([callsAt(server), warnings.length], [0, 1])
+  t.deepEqual([callsAt(server), missing], [0, ['server']])
 })
 
 test('a bus delivers its events when it ends during its dial', async (t) => {
