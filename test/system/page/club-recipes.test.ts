@@ -14,7 +14,7 @@ import { holds, host, skip } from '../../support/chromium.js'
 import { eventually, until } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 import { freePort } from '../../support/loopback.js'
-import { openRelease } from '../../support/released.js'
+import { openRelease, openToday } from '../../support/released.js'
 import { installed, startExample } from './example.js'
 import { enter, joinUnasked, landscape, operate, photosIn, post, press, says, shows, showsPhotos, visit } from './friends.js'
 
@@ -132,6 +132,21 @@ test(
       await showsPhotos(page, 2)
     }
     await operate(folder, 'remove', 'Bob')
+    await says(bob, 'You were removed')
+  }
+)
+
+test(
+  "runs the app of 0.10.0 as it was copied, with today's package",
+  { skip: skip || lack(openRelease('0.10.0').why) },
+  async (t) => {
+    const pub = await startExample(t, 'friends', ['--club', '0'], { project: openToday(), commit: '1008c8bd' })
+    const [ann, bob] = [await visit(t, pub.url), await visit(t, pub.url)]
+    await Promise.all([enter(ann, 'Ann'), enter(bob, 'Bob')])
+    await post(ann, 'With a photo', await landscape(ann, 0))
+    await shows(bob, 'Ann With a photo ♥ 0')
+    await showsPhotos(bob, 1)
+    t.match(await operate(pub.folder, 'remove', 'Bob'), /^Removed /)
     await says(bob, 'You were removed')
   }
 )
