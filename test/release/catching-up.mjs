@@ -34,4 +34,5 @@ await thread.ready()
 say('a view of a stored field', thread.value.map(({ parent }) => parent))
 say('a stored field that the schema changes', await codeOf(() => posts.insert({ parent: ' a ' })))
 
+await server.settled()
 await Promise.all([client, server].map((store) => store.close()))
