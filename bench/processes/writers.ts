@@ -27,7 +27,6 @@ async function ours(): Promise<Town> {
     stores.set(host, store)
     return store
   }
-  /** Lasts long enough for acknowledgements, and too short for a ping. */
   const meet = (from: string, to: string, receive: boolean): number => {
     let bytes = 0
     const counted = (read: Main.Source<Uint8Array>): Main.Source<Uint8Array> => (abort, cb) =>
@@ -41,7 +40,8 @@ async function ours(): Promise<Town> {
     ]
     right.sink(doubleline.parse()(counted(doubleline.stringify()(left.source))))
     left.sink(doubleline.parse()(counted(doubleline.stringify()(right.source))))
-    clock.run(1_500)
+    // The device stays long enough for acknowledgements, and too short for a ping.
+    clock.run(receive ? 1_500 : 1)
     const carried = bytes
     for (const { source } of [left, right]) source(true, () => {})
     return carried
