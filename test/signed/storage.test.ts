@@ -7,7 +7,7 @@ import { WebSocket } from 'ws'
 import { createClient } from '../../lib/entries/client.js'
 import type { Store } from '../../index.js'
 import { createNode, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
-import { signed } from '../../lib/entries/signed.js'
+import { followGraph, signed } from '../../lib/entries/signed.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { Shelf } from '../../lib/sim/journal.js'
 import { Clock } from '../support/clock.js'
@@ -34,6 +34,17 @@ async function textOf(store: Store): Promise<string> {
   await store.exportTo({ write: (chunk, done) => done(void (text += chunk)), end: (done) => done() })
   return text
 }
+
+test('opens a file with a list again after a follow graph and one start that follows all', async (t) => {
+  const journal = scratchFolder()
+  const counts = []
+  for (const follow of [followGraph(), 'all' as const, []]) {
+    const node = await createNode({ journal, net, signed: await signed({ keys: carl.keys, follow }) })
+    counts.push(node.store.counter('starts').increment().value)
+    await node.close()
+  }
+  t.deepEqual(counts, [1, 2, 3])
+})
 
 test('serves a newcomer from its file when the author is gone', async (t) => {
   const journal = scratchFolder()
