@@ -62,7 +62,7 @@ export class Readiness {
 }
 
 /** One call of `ready`. */
-class ReadyWait implements PeerWait<true> {
+export class ReadyWait implements PeerWait<true> {
   /** The streams of condition 2 that are still lacking. */
   readonly #streams = new Set<Session>()
   #hasMetPeer = false
@@ -154,9 +154,10 @@ function canStandFor(proof: Session, other: Session): boolean {
 export function doubtOlderStreams(sessions: Iterable<Session>): void {
   for (const session of [...sessions]) {
     if (session.peer === null || session.isHidden || isCaughtUp(session)) continue
-    for (const other of session.replica.sessions.with(session.peer.host)) {
-      if (other.number < session.number && !other.afterSilence.isOpen) other.catchUpAgain()
-    }
+    const older = session.replica.sessions.with(session.peer.host).filter(({ number }) => number < session.number)
+    // All are in doubt before the first review, which would take any other of them for proof.
+    for (const { afterSilence, receives } of older) if (receives) afterSilence.begin()
+    for (const other of older) other.catchUpAgain()
   }
 }
 
