@@ -7,6 +7,8 @@
  * Random histories of rooms: `npm run sim -- --rooms --seed 7`, or `--from 1 --count 300 [--mutation NAME]`. With `--seed`, a
  * failing history is shrunk and printed. `TRACE=1` prints its frames.
  *
+ * Random histories of `ready`, `settled` and `close`: `npm run sim -- --waits stores`, `floods`, `nodes` or `rooms`, with the same options as rooms.
+ *
  * One network of stores: `npm run sim -- --hosts 1000 --topology random:8 --seed 7 [--seconds 10] [--writers 10] [--rate 5] [--faults] [--limit graceMs=4000]… [--json]
  * [--svg FILE]`. It fails if anything is missed or miscounted.
  */
@@ -20,6 +22,7 @@ import { mutations, histories } from './mutations.js'
 import { plant } from './plant.js'
 import { runSchedule } from './schedule.js'
 import type { ScheduleOptions } from './schedule.js'
+import { runWaits } from './waits/run.js'
 
 const { values } = parseArgs({
   options: {
@@ -30,6 +33,7 @@ const { values } = parseArgs({
     liar: { type: 'boolean', default: false },
     kinds: { type: 'boolean', default: false },
     rooms: { type: 'boolean', default: false },
+    waits: { type: 'string' },
     history: { type: 'string' },
     mutation: { type: 'string' },
     hosts: { type: 'string' },
@@ -112,10 +116,15 @@ function runHistories(): boolean {
   return failed === 0
 }
 
+/** Does what the options ask for; says whether all went well. */
+async function run(): Promise<boolean> {
+  if (values.rooms) return runRooms(from, count, values.mutation)
+  if (values.waits !== undefined) return runWaits(values.waits, from, count, values.mutation)
+  return values.hosts !== undefined || values.topology !== undefined ? runNetwork() : runHistories()
+}
+
 try {
-  const isNetwork = values.hosts !== undefined || values.topology !== undefined
-  const well = values.rooms ? await runRooms(from, count, values.mutation) : isNetwork ? runNetwork() : runHistories()
-  process.exitCode = well ? 0 : 1
+  process.exitCode = await run() ? 0 : 1
 } catch (error) {
   if (!isGossipError(error)) throw error
   console.error(error.message)

@@ -21,6 +21,8 @@ export type HostOptions = Partial<NodeOptions> & { machine?: number; aheadMs?: n
 /** One run of a node. `power`: the machine answers nothing any more. */
 export type Host = { name: string; machine: number; node: GossipNode; state: 'running' | 'stopped' | 'power' }
 
+type Booted = { host: string; time: Time; now(): number; random(): number; transports: Record<'tcp' | 'tls', Transport> }
+
 type Cable = { ends: [Host, Host]; pipes: Pipe[] }
 
 type Accept = (connection: Connection, from: string | null) => void
@@ -37,7 +39,6 @@ export function uriOf(machine: number, scheme = 'tcp'): string {
 export const service = 'tcp://service:4000'
 
 export class Fleet {
-  readonly clock = new VirtualClock()
   readonly chance: Chance
   /** The last run of each name. */
   readonly hosts = new Map<string, Host>()
@@ -53,6 +54,8 @@ export class Fleet {
   bytesPerMs = 100_000
   /** Called with the text of each frame that arrives. */
   onFrame: ((from: string, to: string, text: string) => void) | null = null
+  /** Called when a dial succeeds, with the name of the host that has dialled. */
+  onConnect: ((host: string) => void) | null = null
   readonly #listeners = new Map<string, { host: Host; accept: Accept }>()
   readonly #cables = new Set<Cable>()
   readonly #unpowered = new Set<string>()
@@ -61,7 +64,11 @@ export class Fleet {
   /** Whether a promise may have settled, so that the event loop must run before time goes on. */
   #hasPromises = false
 
-  constructor(seed: number, private readonly defaults: HostOptions = { mesh: true, expect: 'all' }) {
+  constructor(
+    seed: number,
+    private readonly defaults: HostOptions = { mesh: true, expect: 'all' },
+    readonly clock = new VirtualClock()
+  ) {
     this.chance = new Chance(seed)
   }
 
@@ -81,9 +88,17 @@ export class Fleet {
 
   /** Starts a node. By default it listens on a new machine, or on that of its last run. */
   start(name: string, options: HostOptions = {}): GossipNode {
+    const { create = createNode, aheadMs, machine, ...given } = { ...this.defaults, ...options }
+    const booted = this.boot(name, { aheadMs, machine })
+    const host = this.host(name)
+    host.node = create({ ...booted, listen: uriOf(host.machine), ...given })
+    return host.node.on('backoff', () => {}).on('error', (error) => this.errors.push(error))
+  }
+
+  /** Starts a process without a node. Returns the options that give it its name, its clocks and its network. */
+  boot(name: string, options: { aheadMs?: number | undefined; machine?: number | undefined }): Booted {
     const { clock, chance } = this
-    const { create = createNode, aheadMs = 0, ...rest } = { ...this.defaults, ...options }
-    const { machine = this.hosts.get(name)?.machine ?? this.#machines + 1, ...given } = rest
+    const { aheadMs = 0, machine = this.hosts.get(name)?.machine ?? this.#machines + 1 } = options
     this.#machines = Math.max(this.#machines, machine)
     const host = { name, machine, state: 'running' } as Host
     const whileRunning = (run: () => void) => (): void => {
@@ -95,20 +110,16 @@ export class Fleet {
       after: (ms, run) => clock.after(ms, whileRunning(run))
     }
     const transport = this.#transportOf(host)
-    host.node = create({
-      host: name,
-      listen: uriOf(machine),
-      time,
-      now: () => Math.floor(clock.date() + aheadMs),
-      random: () => chance.next(),
-      transports: { tcp: transport, tls: transport },
-      ...given
-    })
-    host.node.on('backoff', () => {}).on('error', (error) => this.errors.push(error))
     this.hosts.set(name, host)
     this.#unpowered.delete(ipOf(machine))
     this.#hasPromises = true
-    return host.node
+    return {
+      host: name,
+      time,
+      now: () => Math.floor(clock.date() + aheadMs),
+      random: () => chance.next(),
+      transports: { tcp: transport, tls: transport }
+    }
   }
 
   /** Starts `count` hosts h1, h2, …, of which all but the first connect to the first. */
@@ -242,6 +253,7 @@ export class Fleet {
           this.#hasPromises = true
           if (listener === undefined) return reject(unreached(new Error('connection refused')))
           const [near, far] = this.#join([host, listener.host], latencyMs)
+          this.onConnect?.(host.name)
           listener.accept(far, ipOf(host.machine))
           resolve(near)
         }

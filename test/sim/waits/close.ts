@@ -1,0 +1,27 @@
+/**
+ * The promise of `close`: it delivers the host's writes within `closeMs`, or says that it has not.
+ */
+import type { Host } from './host.js'
+
+/** The default of the limit `closeMs`, and some time for the journal. */
+export const closeMsMax = 1_100
+
+/** Closes a host, and resolves with the promises that it breaks. `hasWarned` is asked afterwards. */
+export async function close(host: Host, leave: boolean, hasWarned: () => boolean): Promise<string[]> {
+  const { expected, openEnds, options: { shelf, hearsUndelivered } } = host
+  const writes = host.ownWrites.filter(({ endAt }) => endAt === Infinity)
+  const awaited = [...expected.surely, ...openEnds.flatMap(({ peer }) => peer ?? [])]
+  const reachable = openEnds.filter(({ isGood, line }) => isGood && line?.isFlawless === true)
+  await host.close(leave)
+
+  const holders = host.ends.flatMap(({ far }) => (far !== null && far.lacking(writes) === undefined ? far : []))
+  const faults = reachable.filter(({ far }) => far !== null && !holders.includes(far))
+    .map(({ far }) => `does not deliver to ${far?.name}`)
+  if (writes.length === 0) return faults
+  if (hearsUndelivered === true) {
+    const missed = awaited.filter((name) => !holders.some((one) => one.name === name) && !host.undelivered.includes(name))
+    return [...faults, ...missed.map((name) => `does not report ${name} as undelivered`)]
+  }
+  const isLost = shelf === null && awaited.length > 0 && holders.length === 0
+  return isLost && !hasWarned() ? [...faults, 'loses writes without a warning'] : faults
+}

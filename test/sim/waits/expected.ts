@@ -1,0 +1,93 @@
+/**
+ * A model of the hosts that a store expects, by "Expected peers" in docs/reference/store.md.
+ *
+ * Where the manual leaves a choice, a host is in `possibly` but not in `surely`. A wait must not
+ * end without the first sort, and must not wait for any host outside the second.
+ */
+import type { End } from './line.js'
+
+export class Expected {
+  /** The hosts of `expect`. */
+  readonly named: Set<string>
+  /** The hosts that `expect` or a stream's `host` has made expected. */
+  readonly #lasting: Set<string>
+  /** The streams whose `id` has made their peer expected, in the order of their hellos. */
+  #byId: End[] = []
+  /** The hosts that have said that they leave, while another stream to them was open. */
+  readonly #leaving = new Set<string>()
+  /** How often each host has stopped being surely expected by `forget` or `leave`. */
+  readonly #drops = new Map<string, number>()
+
+  constructor(private readonly ends: readonly End[], named: readonly string[]) {
+    this.named = new Set(named)
+    this.#lasting = new Set(named)
+  }
+
+  get surely(): string[] {
+    const isLatest = (end: End): boolean => this.#isLastCreated(end) && this.#isLastGreeted(end)
+    return this.#with(this.#byId.filter(isLatest)).filter((host) => !this.#leaving.has(host))
+  }
+
+  get possibly(): string[] {
+    return this.#with(this.#byId.filter((end) => end.isOpen || this.#isLastCreated(end) || this.#isLastGreeted(end)))
+  }
+
+  get drops(): number {
+    return [...this.#drops.values()].reduce((sum, count) => sum + count, 0)
+  }
+
+  dropsOf(host: string): number {
+    return this.#drops.get(host) ?? 0
+  }
+
+  expect(host: string): void {
+    this.named.add(host)
+    this.#keep(host)
+  }
+
+  forget(host: string): void {
+    this.named.delete(host)
+    this.#drop(host)
+  }
+
+  created({ label, far }: End): void {
+    if (label === 'host' && far !== null) this.#keep(far.name)
+  }
+
+  greeted(end: End, host: string): void {
+    if (end.label === 'host' || this.named.has(host)) this.#keep(host)
+    if (end.label === 'id') this.#byId.push(end)
+  }
+
+  left(host: string): void {
+    if (!this.ends.some(({ isOpen, peer }) => isOpen && peer === host)) return this.#drop(host)
+    this.#leaving.add(host)
+    this.#drops.set(host, this.dropsOf(host) + 1)
+  }
+
+  #keep(host: string): void {
+    this.#lasting.add(host)
+    this.#leaving.delete(host)
+  }
+
+  #drop(host: string): void {
+    const ids = this.#byId.filter((end) => end.peer === host && this.#isLastGreeted(end)).map(({ id }) => id)
+    this.#lasting.delete(host)
+    this.#leaving.delete(host)
+    // The hosts that it had replaced do not become expected again.
+    this.#byId = this.#byId.filter(({ peer, id, isOpen }) => peer !== host && (isOpen || !ids.includes(id)))
+    this.#drops.set(host, this.dropsOf(host) + 1)
+  }
+
+  #with(ends: readonly End[]): string[] {
+    return [...new Set([...this.#lasting, ...ends.flatMap(({ peer }) => peer ?? [])])]
+  }
+
+  #isLastCreated(end: End): boolean {
+    return !this.ends.some(({ id, peer, createdAt }) => id === end.id && peer !== null && createdAt > end.createdAt)
+  }
+
+  #isLastGreeted(end: End): boolean {
+    return !this.ends.some(({ id, greetedAt }) => id === end.id && greetedAt > end.greetedAt && greetedAt < Infinity)
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * Plants bugs in `ready`, `settled` and `close`. The released version 0.10.0 had most of them.
+ */
+import { printable } from '../../../lib/base/errors.js'
+import { GracefulClose } from '../../../lib/host/core/graceful-close.js'
+import { LastFailure } from '../../../lib/host/core/last-failure.js'
+import { Readiness, ReadyWait } from '../../../lib/host/core/readiness.js'
+import { StreamLabels } from '../../../lib/host/core/stream-labels.js'
+import { Dial } from '../../../lib/protocol/dial/dial.js'
+import { Obstacles } from '../../../lib/protocol/sync/obstacle.js'
+import { Recheck } from '../../../lib/protocol/sync/recheck.js'
+import { replacerOf, type Patch } from '../plant.js'
+import { method } from '../spot.js'
+import type { Script } from './script.js'
+
+const replace = replacerOf({
+  'what a new stream means for older ones': method(Readiness, (it) => it.connected),
+  'which streams a catch-up crosses off': method(ReadyWait, (it) => it.update),
+  'who succeeds an ended stream': method(ReadyWait, (it) => it.passOn),
+  'whether ready ends': method(ReadyWait, (it) => it.check),
+  'which failure explains a wait': method(LastFailure, (it) => it.watch),
+  'whether an id has passed to another host': method(StreamLabels, (it) => it.isReplaced),
+  'what a ping does to an obstacle': method(Obstacles, (it) => it.review),
+  'when an overdue acknowledgement is asked for': method(Recheck, (it) => it.look),
+  'which hosts close reports': method(GracefulClose, (it) => it.begin),
+  'which hosts get a last dial': method(Dial, (it) => it.unlinked)
+})
+
+/** `seed` is the first history of that sort that finds the bug. */
+export type Mutation = { name: string; sort: Script['sort']; seed: number; patches: readonly Patch[] }
+
+export const mutations: readonly Mutation[] = [
+  {
+    name: 'an old stream stands for a new one, although its line may be dead',
+    sort: 'stores',
+    seed: 8,
+    patches: [replace('what a new stream means for older ones', () => () => {})]
+  },
+  {
+    name: 'any host in expect excuses a stream that has failed',
+    sort: 'stores',
+    seed: 19,
+    patches: [replace('who succeeds an ended stream', (real) =>
+      function(ended, error, newest) {
+        const { named, expected } = this['core'].coherence
+        const host = ended.peer?.host
+        if (host === undefined || named.size === 0 || expected.has(host)) return real.call(this, ended, error, newest)
+        expected.add(host)
+        real.call(this, ended, error, newest)
+        expected.delete(host)
+      })]
+  },
+  {
+    name: 'a stream that was open already succeeds one that has failed',
+    sort: 'stores',
+    seed: 1,
+    patches: [replace('who succeeds an ended stream', (real) =>
+      function(ended, error) {
+        real.call(this, ended, error, 0)
+      })]
+  },
+  {
+    name: 'a failure before the call is forgotten',
+    sort: 'stores',
+    seed: 2,
+    patches: [replace('which failure explains a wait', (real) =>
+      function() {
+        const failure = real.call(this)
+        const atCall = failure()
+        return () => (failure() === atCall ? undefined : failure())
+      })]
+  },
+  {
+    name: 'ready knows a host by its printed name',
+    sort: 'stores',
+    seed: 1,
+    patches: [replace('which streams a catch-up crosses off', (real) =>
+      function(host) {
+        real.call(this, printable(host))
+      })]
+  },
+  {
+    name: 'ready waits for equal checksums beside a fast clock',
+    sort: 'stores',
+    seed: 3,
+    patches: [replace('whether ready ends', (real) =>
+      function() {
+        return real.call(this) && this['core'].doubts().every(({ why }) => why !== 'differs')
+      })]
+  },
+  {
+    name: 'settled misses the expiry of its write',
+    sort: 'stores',
+    seed: 20,
+    patches: [
+      replace('what a ping does to an obstacle', (real) =>
+        function(late) {
+          const { listener } = this['session'].replica
+          const { heard } = listener
+          Object.assign(listener, { heard: undefined })
+          real.call(this, late)
+          Object.assign(listener, { heard })
+        }),
+      replace('when an overdue acknowledgement is asked for', (real) =>
+        function(peer) {
+          if (!this['session'].obstacles.hasLateWrite) real.call(this, peer)
+        })
+    ]
+  },
+  {
+    name: 'a server stays expected after it has returned under another name',
+    sort: 'stores',
+    seed: 2,
+    patches: [replace('whether an id has passed to another host', () => () => false)]
+  },
+  {
+    name: 'close says nothing of a host that is away',
+    sort: 'stores',
+    seed: 3,
+    patches: [replace('which hosts close reports', (real) =>
+      function(_, absent) {
+        real.call(this, [], absent)
+      })]
+  },
+  {
+    name: 'a closing node gives up its dials',
+    sort: 'nodes',
+    seed: 30,
+    patches: [replace('which hosts get a last dial', () => () => [])]
+  }
+]

@@ -1,0 +1,68 @@
+/**
+ * What the players of all scripts share: the order of steps, and the record of faults and warnings.
+ */
+import { World } from '../../rooms/world.js'
+import { shortName } from './messages.js'
+import type { Action, Script } from './script.js'
+import type { Write } from './writes.js'
+
+export abstract class Player {
+  readonly faults: string[] = []
+  protected readonly world: World
+  protected readonly writes: Write[] = []
+  readonly #warnings: string[] = []
+  #renames = 0
+
+  constructor(protected readonly script: Script, private readonly trace: (line: string) => void) {
+    this.world = new World(script.seed)
+  }
+
+  /** Plays until the end, or until a step has shown a fault. */
+  async play(): Promise<void> {
+    await this.begin()
+    for (const { thenMs, ...action } of this.script.steps) {
+      this.note(JSON.stringify(action))
+      if (action.type === 'restart') await this.restart(action)
+      else this.act(action)
+      if (thenMs !== undefined) await this.run(thenMs)
+      if (this.faults.length > 0) return
+    }
+    await this.finish()
+  }
+
+  /** Takes a warning of the process. */
+  warn(text: string): void {
+    this.note(text)
+    this.#warnings.push(text)
+  }
+
+  protected abstract begin(): Promise<void> | void
+  protected abstract act(action: Exclude<Action, Restart>): void
+  protected abstract restart(action: Restart): Promise<void>
+  protected abstract run(ms: number): Promise<void>
+  protected abstract finish(): Promise<void>
+
+  /** Returns a function that says whether a host has warned since now that it has closed with a loss. */
+  protected watchForLoss(host: string): () => boolean {
+    const before = this.#warnings.length
+    return () => this.#warnings.slice(before).some((text) => text.includes(`"${shortName(host)}" has closed`))
+  }
+
+  /** A new name has a query, as a URL may, because messages print such a name differently. */
+  protected nameAfter({ at, isRenamed = false }: Restart, name: string): string {
+    return isRenamed ? `ws://${at}${this.#renames += 1}?a` : name
+  }
+
+  protected report(subject: string, faults: readonly string[]): void {
+    for (const fault of faults) {
+      this.faults.push(`${subject} ${fault}`)
+      this.note(`FAULT: ${subject} ${fault}`)
+    }
+  }
+
+  protected note(text: string): void {
+    this.trace(`${this.world.clock.now().toFixed(0).padStart(7)} ms  ${text}`)
+  }
+}
+
+export type Restart = Extract<Action, { type: 'restart' }>

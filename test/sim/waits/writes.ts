@@ -1,0 +1,88 @@
+/**
+ * The writes of a history, and which of them a process holds.
+ */
+import type { Store } from '../../../index.js'
+import { minute, second } from '../../rooms/world.js'
+import type { Action } from './script.js'
+
+/** The default of the limit `graceMs`: for so long a host still takes a write that has expired. */
+const graceMs = 15 * minute
+
+export type Write = {
+  readonly by: string
+  readonly name: string
+  /** The least count of a host that has the write. */
+  readonly count: number
+  /** When the write expires. */
+  readonly endAt: number
+  /** The timestamp of a register; null for a counter or a message. */
+  readonly stampAt: number | null
+}
+
+type What = Extract<Action, { type: 'write' }>['what']
+
+/** One way to write and read a store or a flood. */
+export type Data = { write(write: Write): void; has(write: Write): boolean }
+
+export abstract class Writer {
+  protected abstract readonly data: Data
+  /** No two processes count in the same counter. */
+  readonly #counter: string
+  #count = 0
+
+  /** `now` is the process's own clock, and `writes` has the writes of all processes. */
+  constructor(readonly name: string, readonly now: () => number, readonly writes: Write[]) {
+    this.#counter = `calls/${name}@${writes.length}`
+  }
+
+  /** The writes that it holds now, and that have not expired here. */
+  get held(): Write[] {
+    return this.writes.filter((write) => this.has(write))
+  }
+
+  /** Those of `held` that were made under its name, also by earlier processes. */
+  get ownWrites(): Write[] {
+    return this.held.filter(({ by }) => by === this.name)
+  }
+
+  has(write: Write): boolean {
+    return this.data.has(write)
+  }
+
+  /** Returns the first of some writes that it lacks. Expiry needs correct clocks, so one that has expired here does not count. */
+  lacking(writes: readonly Write[]): Write | undefined {
+    return writes.find((write) => write.endAt > this.now() && !this.has(write))
+  }
+
+  /** Leaves out the writes that have expired by its clock. */
+  unexpired(writes: readonly Write[]): Write[] {
+    return writes.filter(({ endAt }) => endAt > this.now())
+  }
+
+  /** Whether a peer's clock is so far ahead that it drops a write of this host which still counts here. */
+  isLateAt(peer: Writer): boolean {
+    return this.unexpired(this.writes).some(({ by, endAt }) => by === this.name && endAt + graceMs <= peer.now())
+  }
+
+  write(what: What): void {
+    const { writes } = this
+    const lifeMs = what === 'brief' ? 3 * second : what === 'offer' ? 55 * minute : Infinity
+    for (let left = what === 'bulk' ? 30 : 1; left > 0; left -= 1) {
+      const name = what === 'count' ? this.#counter : `${what}/${writes.length}`
+      const count = what === 'count' ? this.#count += 1 : 1
+      const write = { by: this.name, name, count, endAt: this.now() + lifeMs, stampAt: what === 'note' ? this.now() : null }
+      this.data.write(write)
+      writes.push(write)
+    }
+  }
+}
+
+export function dataOf(store: Store): Data {
+  return {
+    write: ({ name, endAt, stampAt }) => {
+      if (stampAt === null) store.counter(name).increment(1, endAt === Infinity ? {} : { expire: endAt })
+      else store.register(name).write(1)
+    },
+    has: ({ name, count, stampAt }) => (stampAt === null ? store.counter(name).value >= count : store.register(name).value === 1)
+  }
+}
