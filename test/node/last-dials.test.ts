@@ -7,6 +7,7 @@ import { bounds } from '../../lib/host/core/parts.js'
 import { createSmallStore } from '../../lib/host/store/create-small.js'
 import type { Limits } from '../../lib/base/limits.js'
 import { SmallNode } from '../../lib/node/browser/small-node.js'
+import { freePort } from '../support/loopback.js'
 import { listening, loopback, memberOf, next, nodeOf, until } from '../support/nodes.js'
 import { warningsIn } from '../support/warnings.js'
 
@@ -62,6 +63,29 @@ for (const [sort, jobOf] of Object.entries(sorts)) {
     job.store.counter('calls').increment(5)
     await job.close()
     t.deepEqual([servers.map(callsAt), events, warnings, network.dials], [[5, 5], [], [], 2])
+  })
+
+  test(`${sort} does not warn of confirmed writes when their server has left, and another is down`, async (t) => {
+    const [network, warnings] = [networkOf(), warningsIn(t)]
+    const server = await serverOf(t, network)
+    const job = jobOf(t, network, ['memory://server', 'memory://down'])
+    job.store.counter('calls').increment(5)
+    await job.store.settled({ peers: 1 })
+    await Promise.all([new Promise<void>((resolve) => job.on('disconnect', resolve)), server.close({ leave: true })])
+    await job.close()
+    t.deepEqual(warnings, [])
+  })
+
+  test(`${sort} delivers to the next server when the former one has left`, async (t) => {
+    const network = networkOf()
+    const former = await serverOf(t, network)
+    const job = jobOf(t, network, ['memory://server'])
+    await job.ready()
+    await Promise.all([new Promise<void>((resolve) => job.on('disconnect', resolve)), former.close({ leave: true })])
+    const server = await serverOf(t, network)
+    job.store.counter('calls').increment(5)
+    await job.close()
+    t.equal(callsAt(server), 5)
   })
 
   test(`${sort} dials once more when it closes during a backoff`, async (t) => {
@@ -201,4 +225,13 @@ test('a bus delivers its events when it ends during its dial', async (t) => {
   await job.end()
   await until('the event has arrived', () => heard.length > 0)
   t.deepEqual(heard, [1])
+})
+
+test('a lone node does not warn when the only address that it dials is its own', async (t) => {
+  const [address, warnings] = [`tcp://127.0.0.1:${await freePort()}`, warningsIn(t)]
+  const node = nodeOf(t, 'alone', { listen: address, connect: address })
+  await node.ready()
+  node.store.counter('calls').increment()
+  await node.close()
+  t.deepEqual(warnings.filter((text) => text.includes('may be lost')), [])
 })

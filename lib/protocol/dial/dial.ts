@@ -100,11 +100,11 @@ export class Dial<Connection = unknown> {
     return this.dialler.isDialling
   }
 
-  /** Returns the kept hosts and addresses that have no link, and whether each is being dialled. */
+  /** Returns the other hosts and addresses that are dialled and have no link, and whether a kept one is being dialled now. */
   unlinked(): { hostOrUri: string; isDialling: boolean }[] {
     return [...this.dialler.targets.all]
-      .filter(({ name, isSeeker, hasLeft }) => !isSeeker && !hasLeft && !this.pairs.has(name))
-      .map(({ name, isDialling }) => ({ hostOrUri: name, isDialling }))
+      .filter(({ name, isSeeker, foreignAddresses }) => !isSeeker && foreignAddresses.length > 0 && !this.pairs.has(name))
+      .map(({ name, isDialling, hasLeft }) => ({ hostOrUri: name, isDialling: isDialling && !hasLeft }))
   }
 
   keeps(host: string): boolean {
