@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { slow } from '../../support/slow.js'
-import { namesThatOvertake } from '../../sim/frame-stories.js'
+import { namesAfterAsk, namesThatOvertake } from '../../sim/frame-stories.js'
 import { Chat, eventsAfterJoin, framesOfSync, messagesBeforeFlag, repeatsAfterCuts, sorts } from '../../sim/newest-stories.js'
 
 /** One full frame of these messages has just over 60 kB. */
@@ -37,6 +37,13 @@ test('gets a new write after all earlier ones of its writer without the option',
 
 test('gets its own changes only in their order, by which it notices an old journal', (t) => {
   t.deepEqual(namesThatOvertake(), ['of another'])
+  t.end()
+})
+
+test('gets the newest changes of an author first, and each once, when it asks for that author later', (t) => {
+  const names = namesAfterAsk()
+  t.ok(names.indexOf('n50') < 25, names.join())
+  t.deepEqual([names.length, new Set(names).size], [50, 50])
   t.end()
 })
 
