@@ -34,11 +34,12 @@ export function observerOf(core: Core): GossipListener {
     },
     disconnect: (session, error) => {
       const host = session.peer?.host
-      if (host !== undefined && session.left) core.coherence.leave(host, core.replica.sessions)
+      if (host !== undefined) core.coherence.disconnected(host, session, core.replica.sessions)
       if (error !== null) core.lastFailure.note(error, session.options.id)
       const { newest } = core.replica.sessions
       core.membership?.detach(session)
       if (host !== undefined) core.reviewPeers(host, session.peer)
+      else core.ackWaiter?.endedUnnamed()
       core.gracefulClose?.review(session)
       if (host !== undefined && !session.isHidden) core.notify('disconnect', core.peer(session), error)
       if (host === undefined && error !== null) core.notify('error', error)

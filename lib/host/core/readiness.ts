@@ -26,6 +26,9 @@ export type ReadyOptions = {
   timeoutMs?: number | undefined
 }
 
+/** Once is enough for each session. Otherwise each call of `ready` would make `coherent` false again. */
+const hasRaisedDoubt = /* @__PURE__ */ new WeakSet<Session>()
+
 export class Readiness {
   readonly #waits: PeerWaits<ReadyWait>
 
@@ -153,7 +156,8 @@ function canStandFor(proof: Session, other: Session): boolean {
 /** Makes the older streams to a host catch up again, if one of `sessions` leads to that host and is not caught up. */
 export function doubtOlderStreams(sessions: Iterable<Session>): void {
   for (const session of [...sessions]) {
-    if (session.peer === null || session.isHidden || isCaughtUp(session)) continue
+    if (session.peer === null || session.isHidden || isCaughtUp(session) || hasRaisedDoubt.has(session)) continue
+    hasRaisedDoubt.add(session)
     const older = session.replica.sessions.with(session.peer.host).filter(({ number }) => number < session.number)
     // All are in doubt before the first review, which would take any other of them for proof.
     for (const { afterSilence, receives } of older) if (receives) afterSilence.begin()

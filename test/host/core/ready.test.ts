@@ -178,6 +178,28 @@ test('takes an older stream for one that was cut only when the older one answers
   }
 })
 
+test('doubts an older stream only once, however often it is called while a newer one is stuck', async (t) => {
+  const { clock, client, server } = pair()
+  dial(clock, client, server, { id: 'up' })
+  clock.run(100)
+  new FakePeer(client.createStream('up')).hello('server')
+  let doubts = 0
+  client.on('incoherent', () => (doubts += 1))
+  clock.run(10)
+  for (let i = 0; i < 3; i += 1) t.equal(await watch(clock, client)(200), 100)
+  t.equal(doubts, 1)
+})
+
+test('warns of settled when its only stream fails before the hello, long after the call', (t) => {
+  const warnings = warningsOf(t)
+  const { clock, server } = pair()
+  void new FakePeer(server.createStream({ onEnd() {} }))
+  void server.settled()
+  clock.run(60_000)
+  t.deepEqual(warnings.map((text) => text.includes('ERR_HELLO')), [true])
+  t.end()
+})
+
 test('does not take a stream that only sends for one that receives from the same host', async (t) => {
   const { clock, client, server } = pair()
   dial(clock, client, server, {}, { latencyMs: 200 })

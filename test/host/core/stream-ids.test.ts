@@ -53,6 +53,19 @@ test('stops expecting the former server when its stream ends only after the next
   }
 })
 
+test('stops expecting a host that leaves while the former one is still connected under the id', (t) => {
+  const clock = new Clock()
+  const client = storeAt(clock, 'client')
+  const old = connect(clock, client, 'pod-1')
+  connect(clock, client, 'pod-2').cut()
+  clock.run(100)
+  t.deepEqual(doubted(client), [])
+  old.cut()
+  clock.run(100)
+  t.deepEqual(doubted(client), ['pod-1'])
+  t.end()
+})
+
 test('goes on expecting an absent host that has another reason than the id', (t) => {
   const reasons: Record<string, (clock: Clock, client: Store) => void> = {
     expect: (clock, client) => {
@@ -71,6 +84,7 @@ test('goes on expecting an absent host that has another reason than the id', (t)
     const clock = new Clock()
     const client = storeAt(clock, 'client')
     visit(clock, client)
+    clock.run(100)
     connect(clock, client, 'pod-2')
     t.deepEqual(doubted(client), ['pod-1'], reason)
     connect(clock, client, 'pod-2', { id: 'backup' })

@@ -24,12 +24,12 @@ export class Expected {
   }
 
   get surely(): string[] {
-    const isLatest = (end: End): boolean => this.#isLastCreated(end) && this.#isLastGreeted(end)
-    return this.#with(this.#byId.filter(isLatest)).filter((host) => !this.#leaving.has(host))
+    const greeted = this.ends.filter(({ peer }) => peer !== null)
+    return this.#with(this.#byId.filter((end) => endsLast(end, greeted))).filter((host) => !this.#leaving.has(host))
   }
 
   get possibly(): string[] {
-    return this.#with(this.#byId.filter((end) => end.isOpen || this.#isLastCreated(end) || this.#isLastGreeted(end)))
+    return this.#with(this.#byId.filter((end) => endsLast(end, this.#byId)))
   }
 
   get drops(): number {
@@ -71,23 +71,18 @@ export class Expected {
   }
 
   #drop(host: string): void {
-    const ids = this.#byId.filter((end) => end.peer === host && this.#isLastGreeted(end)).map(({ id }) => id)
     this.#lasting.delete(host)
     this.#leaving.delete(host)
-    // The hosts that it had replaced do not become expected again.
-    this.#byId = this.#byId.filter(({ peer, id, isOpen }) => peer !== host && (isOpen || !ids.includes(id)))
+    this.#byId = this.#byId.filter(({ peer }) => peer !== host)
     this.#drops.set(host, this.dropsOf(host) + 1)
   }
 
   #with(ends: readonly End[]): string[] {
     return [...new Set([...this.#lasting, ...ends.flatMap(({ peer }) => peer ?? [])])]
   }
+}
 
-  #isLastCreated(end: End): boolean {
-    return !this.ends.some(({ id, peer, createdAt }) => id === end.id && peer !== null && createdAt > end.createdAt)
-  }
-
-  #isLastGreeted(end: End): boolean {
-    return !this.ends.some(({ id, greetedAt }) => id === end.id && greetedAt > end.greetedAt && greetedAt < Infinity)
-  }
+/** Whether a stream is open, or has outlasted the others with its id. */
+function endsLast(end: End, others: readonly End[]): boolean {
+  return !others.some(({ id, endedAt }) => id === end.id && endedAt > end.endedAt)
 }
