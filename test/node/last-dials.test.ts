@@ -9,6 +9,7 @@ import type { Limits } from '../../lib/base/limits.js'
 import { SmallNode } from '../../lib/node/browser/small-node.js'
 import { freePort } from '../support/loopback.js'
 import { listening, loopback, memberOf, next, nodeOf, until } from '../support/nodes.js'
+import { codeOf } from '../support/thrown.js'
 import { warningsIn } from '../support/warnings.js'
 
 /** A close that waits for one of these limits outlasts the test's timeout. */
@@ -86,6 +87,32 @@ for (const [sort, jobOf] of Object.entries(sorts)) {
     job.store.counter('calls').increment(5)
     await job.close()
     t.equal(callsAt(server), 5)
+  })
+
+  test(`${sort} delivers when it closes inside a listener of backoff`, async (t) => {
+    const network = networkOf()
+    const job = jobOf(t, network, ['memory://server'])
+    job.store.counter('calls').increment(5)
+    let server: GossipNode | undefined
+    await new Promise((resolve) =>
+      job.on('backoff', () => {
+        server = memberOf(t, network, 'server')
+        resolve(job.close())
+      })
+    )
+    t.equal(server && callsAt(server), 5)
+  })
+
+  test(`${sort} ends a pending settled by what its close has delivered`, async (t) => {
+    const network = networkOf()
+    await serverOf(t, network)
+    const outcomes = []
+    for (const connect of [['memory://server'], ['memory://server', 'memory://down']]) {
+      const job = jobOf(t, network, connect)
+      job.store.counter('calls').increment()
+      outcomes.push((await Promise.all([job.store.settled().catch(codeOf), job.close()]))[0])
+    }
+    t.deepEqual(outcomes, [['server'], 'ERR_CLOSED'])
   })
 
   test(`${sort} dials once more when it closes during a backoff`, async (t) => {

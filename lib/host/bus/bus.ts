@@ -256,7 +256,7 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
     const { stream, core } = this
     /** Expected hosts that were connected and have disconnected. */
     const away = new Set<string>()
-    const streamsTo = (host: string): number => [...core.replica.sessions].filter(({ peer }) => peer?.host === host).length
+    const streamsTo = (host: string): number => core.replica.sessions.with(host).length
     const listeners: PeerListeners = {
       connect: ({ host }) => {
         if (streamsTo(host) > 1) return

@@ -35,7 +35,7 @@ export function observerOf(core: Core): GossipListener {
     disconnect: (session, error) => {
       const host = session.peer?.host
       if (host !== undefined) core.coherence.disconnected(host, session, core.replica.sessions)
-      if (error !== null) core.lastFailure.note(error, session.options.id)
+      if (error !== null && session.options.isAwaited !== false) core.lastFailure.note(error, session.options.id)
       const { newest } = core.replica.sessions
       core.membership?.detach(session)
       if (host !== undefined) core.reviewPeers(host, session.peer)

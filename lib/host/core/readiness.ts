@@ -26,8 +26,8 @@ export type ReadyOptions = {
   timeoutMs?: number | undefined
 }
 
-/** Once is enough for each session. Otherwise each call of `ready` would make `coherent` false again. */
-const hasRaisedDoubt = /* @__PURE__ */ new WeakSet<Session>()
+/** Once is enough for each new stream. Otherwise each call of `ready` would make `coherent` false again. */
+const hasRaisedDoubt = /* @__PURE__ */ new WeakSet<object>()
 
 export class Readiness {
   readonly #waits: PeerWaits<ReadyWait>
@@ -38,7 +38,9 @@ export class Readiness {
 
   /** `checkOpen` throws once the caller's store is closed. */
   async wait(timeoutMs: number | undefined, checkOpen: () => void): Promise<void> {
-    doubtOlderStreams(this.core.replica.sessions)
+    const { coherence: { connecting }, replica: { sessions } } = this.core
+    doubtOlderStreams(sessions)
+    if (connecting !== null) raiseDoubt(connecting, [...sessions].filter(({ options }) => options.isLocal !== true))
     await this.#waits.until(new ReadyWait(this.core, checkOpen), timeoutMs)
   }
 
@@ -68,6 +70,8 @@ export class Readiness {
 export class ReadyWait implements PeerWait<true> {
   /** The streams of condition 2 that are still lacking. */
   readonly #streams = new Set<Session>()
+  /** The expected hosts whose stream has ended before it had brought their changes. */
+  readonly #hosts = new Set<string>()
   #hasMetPeer = false
   /** Set once a lacking stream has ended without a successor. */
   #rejection: Error | null = null
@@ -87,8 +91,10 @@ export class ReadyWait implements PeerWait<true> {
     // After a pause of this process, no session has noticed a silence yet.
     for (const proof of open.filter((one) => one.options.isLocal !== true && isCaughtUp(one) && now < one.heartbeat.silentAt)) {
       this.#hasMetPeer = true
+      if (proof.receives) this.#hosts.delete(host)
       for (const session of open) if (canStandFor(proof, session)) this.#streams.delete(session)
     }
+    if (!this.core.expects(host)) this.#hosts.delete(host)
   }
 
   /**
@@ -101,7 +107,11 @@ export class ReadyWait implements PeerWait<true> {
     const { id, host: named } = ended.options
     const host = ended.peer?.host ?? named
     // A dial that failed may have been meant for a host in `expect`, and redial loops rely on that.
-    if (host === null ? coherence.named.size > 0 : coherence.expected.has(host)) return
+    if (host === null && coherence.named.size > 0) return
+    if (host !== null && (coherence.expected.has(host) || coherence.named.has(host))) {
+      if (ended.peer !== null && ended.receives) this.#hosts.add(host)
+      return this.update(host)
+    }
     const open = [...sessions]
     const successor = open.find((one) => one.peer?.host === host && canStandFor(one, ended)) ??
       open.find(({ options, number }) => id !== null && options.id === id && number > ended.number) ??
@@ -114,7 +124,7 @@ export class ReadyWait implements PeerWait<true> {
   check(): boolean {
     this.checkOpen()
     if (this.#rejection !== null) throw this.#rejection
-    return this.#hasMetPeer && this.#streams.size === 0 && this.core.isInSync
+    return this.#hasMetPeer && this.#streams.size + this.#hosts.size === 0 && this.core.isInSync
   }
 
   /** A session that is under way has timeouts of its own. */
@@ -128,6 +138,8 @@ export class ReadyWait implements PeerWait<true> {
     const { core, core: { replica: { sessions } } } = this
     const isShown = (one: Session): boolean => (this.#hasMetPeer ? this.#streams.has(one) : one.options.isLocal !== true)
     const lags = [...sessions].filter(isShown).map((session) => lagOf(session, core.time.now()))
+    const oneWay = [...this.#hosts].filter((host) => sessions.with(host).some(({ receives }) => !receives))
+    lags.push(...oneWay.map((host) => ({ problem: `The stream that brings the changes of peer ${shown(host)} has ended.` })))
     const advice = sessions.newest === 0 ? 'Create a stream, and pipe it, before you wait.' : 'Connect again with a new stream.'
     return (textOf([...lags, ...doubtsOf(core)]) || `No peer is connected. ${advice}`) + failureText(this.#lastFailure())
   }
@@ -141,7 +153,7 @@ export class ReadyWait implements PeerWait<true> {
     const problem = `The connection ended before ${shown(this.core.host)} had caught up. Connect again with a new stream. ` +
       'If this repeats, see the log of the other end, which may be closed or have too many peers.'
     const error = given === null ? new GossipError('ERR_RESET', problem) : explained(given)
-    if (options.expected || this.core.replica.sessions.size === 0) return error
+    if (options.expected || this.core.replica.sessions.size + this.core.coherence.expected.size === 0) return error
     const advice = "If this was a visitor's stream, such as a health check, pass `expected: false` to createStream, " +
       'so that ready() does not wait for it.'
     return new GossipError(error.code, `${reasonIn(error)} ${advice}`, { cause: error.cause })
@@ -156,13 +168,17 @@ function canStandFor(proof: Session, other: Session): boolean {
 /** Makes the older streams to a host catch up again, if one of `sessions` leads to that host and is not caught up. */
 export function doubtOlderStreams(sessions: Iterable<Session>): void {
   for (const session of [...sessions]) {
-    if (session.peer === null || session.isHidden || isCaughtUp(session) || hasRaisedDoubt.has(session)) continue
-    hasRaisedDoubt.add(session)
-    const older = session.replica.sessions.with(session.peer.host).filter(({ number }) => number < session.number)
-    // All are in doubt before the first review, which would take any other of them for proof.
-    for (const { afterSilence, receives } of older) if (receives) afterSilence.begin()
-    for (const other of older) other.catchUpAgain()
+    if (session.peer === null || session.isHidden || isCaughtUp(session)) continue
+    raiseDoubt(session, session.replica.sessions.with(session.peer.host).filter(({ number }) => number < session.number))
   }
+}
+
+function raiseDoubt(newer: object, older: readonly Session[]): void {
+  if (hasRaisedDoubt.has(newer)) return
+  hasRaisedDoubt.add(newer)
+  // All are in doubt before the first review, which would take any other of them for proof.
+  for (const { afterSilence, peer, receives } of older) if (peer !== null && receives) afterSilence.begin()
+  for (const session of older) session.catchUpAgain()
 }
 
 /** Explains why `Core.isInSync` is false. */

@@ -29,8 +29,6 @@ export class Streams {
   /** The traffic of streams that have ended. */
   readonly #past = traffic()
   readonly #wakeQueue: WakeQueue
-  /** The hosts that have ended their sessions with a normal bye while this host was closing. */
-  readonly parted = new Set<string>()
   #cutAt = Infinity
   #isClosed = false
   #onIdle = (): void => {}
@@ -95,8 +93,6 @@ export class Streams {
       warnOfFailure(error, { host: core, subject: `a stream of "${core.host}" failed`, hint: 'pass onEnd to createStream' })
     }
     core.gracefulClose?.ended(session, error)
-    const isPeersBye = error === null && session.state === 'closed' && session.byeCode !== null
-    if (core.isClosed && isPeersBye && session.peer !== null && !session.isHidden) this.parted.add(session.peer.host)
     core.call(() => onEnd?.(error))
   }
 

@@ -12,6 +12,10 @@ export class ActionQueue<Action> {
 
   constructor(private readonly perform: (action: Action) => void) {}
 
+  get isRunning(): boolean {
+    return this.#isRunning
+  }
+
   /** Runs a step and performs the actions that it returns: now, or after the earlier steps. */
   run(step: () => readonly Action[]): void {
     this.#steps.push(step)

@@ -135,7 +135,8 @@ export class Links {
     this.open.drain()
     this.handle({ type: 'close', owed })
     return {
-      isUnderWay: () => this.dial.isDialling,
+      // A close inside a listener waits in the queue.
+      isUnderWay: () => this.dial.isDialling || this.#queue.isRunning,
       failureOf: (hostOrUri) => this.failureOf(hostOrUri),
       stop: () => this.handle({ type: 'close' })
     }

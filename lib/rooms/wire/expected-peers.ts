@@ -33,17 +33,15 @@ export class ExpectedPeers {
     for (const [contact, { standing }] of this.#known) {
       if (standing === 'gone' && !chosen.some(([one]) => one === contact)) this.#known.delete(contact)
     }
-    const reconnecting = new Set([...this.#known.keys()].filter(isConnecting).map(({ id }) => id))
-    const joining = awaited.filter(([contact]) =>
-      this.#isJoining(contact) || (contact.dialling === null && reconnecting.has(contact.id))
-    )
+    const joining = awaited.filter(([contact]) => this.#isJoining(contact))
     const before = new Set(this.#expected)
     const now = new Set(chosen.map(labelOf))
     this.#expected = [...now]
     this.store.core.coherence.exchange(
       [...now].filter((whom) => !before.has(whom)),
       [...before].filter((whom) => !now.has(whom)),
-      new Map(joining.map((entry) => [labelOf(entry), entry[0].id]))
+      new Map(joining.map((entry) => [labelOf(entry), entry[0].id])),
+      [...this.#known.keys()].filter(isConnecting).at(-1) ?? null
     )
     this.store.core.reviewPeers()
   }
@@ -88,9 +86,9 @@ export class ExpectedPeers {
   }
 }
 
-/** Whether a stream may still greet. It may replace an older one with the same `id`, whose line has died unnoticed. */
-function isConnecting({ link }: Contact): boolean {
-  return link !== null && !link.isGreeted && !link.pulse.isSilent
+/** Whether a stream that the user has piped is still to greet. */
+function isConnecting({ link, dialling }: Contact): boolean {
+  return dialling === null && link?.isGreeted === false
 }
 
 function labelOf([{ id }, { host }]: [Contact, Known]): string {

@@ -96,6 +96,18 @@ test('does not warn when two linked stores close together before the acknowledge
   t.end()
 })
 
+test('warns when its peer stops while it closes', async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const store = storeAt(clock, 'job')
+  const server = new FakePeer(store.createStream()).hello('server').say({ a: {}, u: 0 })
+  store.counter('calls').increment()
+  void store.close()
+  clock.run(100)
+  server.say({ b: 'close' })
+  await close(clock, store)
+  t.match(warnings.join(), /"server".*may be lost/)
+})
+
 test('warns at the close of a flood when its stream finds no server', (t) => {
   const [clock, warnings] = [new Clock(), warningsIn(t)]
   const flood = createFlood({ host: 'client', time: clock, now: clock.date })

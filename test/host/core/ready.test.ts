@@ -208,6 +208,28 @@ test('does not take a stream that only sends for one that receives from the same
   t.equal(await watch(clock, client)(2_000), 100)
 })
 
+test('waits for the next receiving stream when one is cut beside a stream that only sends', async (t) => {
+  const { clock, client, server } = pair(3_000)
+  dial(clock, client, server, { id: 'out', receive: false })
+  const wire = dial(clock, client, server, { id: 'in', send: false }, { bytesPerMs: 10 })
+  const outcome = watch(clock, client)
+  clock.run(500)
+  wire.cut()
+  t.equal(await outcome(1_000), 'waits')
+  dial(clock, client, server, { id: 'in', send: false })
+  t.equal(await outcome(1_000), 100)
+})
+
+test('waits for a host in expect that has closed with leave during the catch-up', async (t) => {
+  const { clock, client } = pair(0, { expect: ['server'] })
+  const leaving = new FakePeer(client.createStream()).hello('server')
+  const outcome = watch(clock, client)
+  leaving.say({ b: 'close', leave: true })
+  t.equal(await outcome(1_000), 'waits')
+  dial(clock, client, serverAt(clock, 'server'))
+  t.equal(await outcome(1_000), 100)
+})
+
 test('rejects when a stream breaks while it catches up, although expect names another host', async (t) => {
   const { clock, client, server } = pair(0, { expect: ['server'] })
   dial(clock, client, server)
