@@ -83,7 +83,7 @@ for (const [when, [prepare, cause]] of Object.entries(losses)) {
   })
 }
 
-test('does not warn when two linked stores close together before the acknowledgement', (t) => {
+test('does not warn when two linked stores close together before the acknowledgement', async (t) => {
   const [clock, warnings] = [new Clock(), warningsIn(t)]
   const [alpha, beta] = [storeAt(clock, 'alpha'), storeAt(clock, 'beta')]
   link(alpha, beta)
@@ -92,8 +92,21 @@ test('does not warn when two linked stores close together before the acknowledge
   clock.run(1)
   for (const store of [beta, alpha]) void store.close()
   clock.run(2_000)
+  await new Promise(setImmediate)
   t.deepEqual([beta.counter('calls').value, warnings], [1, []])
-  t.end()
+})
+
+test('warns of a write after a cut, unless the program closes both ends in one turn', async (t) => {
+  for (const isTogether of [true, false]) {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const [alpha, beta] = [storeAt(clock, 'alpha'), storeAt(clock, 'beta')]
+    link(alpha, beta)()
+    clock.run(1_000)
+    alpha.counter('calls').increment()
+    for (const store of isTogether ? [alpha, beta] : [alpha]) void store.close()
+    await close(clock, alpha)
+    t.equal(warnings.length, isTogether ? 0 : 1)
+  }
 })
 
 test('warns when its peer stops while it closes', async (t) => {
