@@ -57,6 +57,10 @@ test('reports every form of import from a higher layer', (t) => {
     'lib/protocol/session.ts': 'export type Session = 1\nexport const session = 1'
   })
   each(t, ['up'], {
+    'the core, in the stream': {
+      'lib/host/stream/pacing.ts': "import type { Core } from '../core/core.js'",
+      'lib/host/core/core.ts': 'export type Core = 1'
+    },
     'a value': up("import { session } from '../session.js'\nsession"),
     'a type': up("import type { Session } from '../session.js'\nexport type A = Session"),
     'a type in place': up("export type A = import('../session.js').Session"),

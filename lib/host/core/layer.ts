@@ -6,8 +6,7 @@ import { misuse } from '../../base/errors.js'
 import type { Limits } from '../../base/limits.js'
 import { hasCalls } from '../../base/option-rules.js'
 import type { Session } from '../../protocol/sync/session.js'
-import type { Frame } from '../../protocol/wire/message.js'
-import type { Parsed } from '../../protocol/wire/parse.js'
+import type { SessionLayer } from '../stream/session-stream.js'
 import type { Core } from './core.js'
 import type { CoreOptions } from './options.js'
 
@@ -43,19 +42,6 @@ export interface Layer {
   isBusy(): boolean
   /** Whether the layer needs no session, if a peer holds the same changes. It works after `close`. */
   isSettled(): Promise<boolean>
-}
-
-/**
- * Each method calls `done` once: at once or later. If it fails, it ends the session first. The
- * stream passes one frame at a time in each direction.
- */
-export interface SessionLayer {
-  /** The work for one change, in the steps of base/slices.ts. */
-  readonly changeSteps: number
-  /** `done` gets the frame that leaves in place of the session's; null after a failure. */
-  send(frame: Frame, done: (frame: Frame | null) => void): void
-  /** `done` gets the messages that the session handles in place of the frame's. */
-  receive(frame: unknown, done: (messages: Parsed[]) => void): void
 }
 
 /**

@@ -7,11 +7,11 @@ import { Session } from '../../protocol/sync/session.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
 import { withoutRequest } from '../../protocol/wire/ascii.js'
 import { parseBodies } from '../../protocol/wire/unparsed.js'
-import { SessionStream, type Trace } from './session-stream.js'
+import { SessionStream, type Trace } from '../stream/session-stream.js'
 import type { Core } from './core.js'
 import type { Debug } from './options.js'
 import { addTraffic, peerOf, traffic, type PeerView, type Traffic } from './peer-view.js'
-import { WakeQueue } from './wake-queue.js'
+import { WakeQueue } from '../stream/wake-queue.js'
 
 export type StreamEnds = {
   /** Called when the session ends. */

@@ -12,9 +12,21 @@ import type { Parsed } from '../../protocol/wire/parse.js'
 import type { Slicer } from '../../base/slices.js'
 import { alarmOf, type Alarm, type Time } from '../../base/time.js'
 import { FrameDuplex } from './frame-duplex.js'
-import type { SessionLayer } from './layer.js'
 import { portionSteps, ReadPacer, stepsFor } from './pacing.js'
 import type { WakeQueue } from './wake-queue.js'
+
+/**
+ * Each method calls `done` once: at once or later. If it fails, it ends the session first. The
+ * stream passes one frame at a time in each direction.
+ */
+export interface SessionLayer {
+  /** The work for one change, in the steps of base/slices.ts. */
+  readonly changeSteps: number
+  /** `done` gets the frame that leaves in place of the session's; null after a failure. */
+  send(frame: Frame, done: (frame: Frame | null) => void): void
+  /** `done` gets the messages that the session handles in place of the frame's. */
+  receive(frame: unknown, done: (messages: Parsed[]) => void): void
+}
 
 /** Debugging callback for each frame: `<` is incoming, `>` is outgoing. */
 export type Trace = (way: '<' | '>', frame: unknown) => void
