@@ -5,8 +5,8 @@ export const areas = {
   // Which changes a host keeps, and when it calls its own confirmed.
   core: {
     sources: [
-      'lib/host/core/ack-waiter.ts',
-      'lib/host/core/graceful-close.ts',
+      'lib/host/waits/settled.ts',
+      'lib/host/waits/graceful-close.ts',
       'lib/protocol/replica/acceptance.ts',
       'lib/protocol/sync/forgotten-ranges.ts',
       'lib/protocol/sync/holding.ts',

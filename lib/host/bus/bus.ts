@@ -6,7 +6,7 @@
  * (`have`) and the same catch-up as a store. Any topology of streams works.
  */
 import type { Core } from '../core/core.js'
-import type { SettledOptions } from '../core/ack-waiter.js'
+import type { SettledOptions } from '../waits/settled.js'
 import { call, check, text } from '../../base/option-rules.js'
 import { leaves } from '../core/options.js'
 import type { CloseOptions, StreamOptions } from '../core/options.js'

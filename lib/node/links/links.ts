@@ -5,7 +5,7 @@
  * queue until the current actions are done.
  */
 import type { Core } from '../../host/core/core.js'
-import { needsLastDial, type LastDials } from '../../host/core/graceful-close.js'
+import { needsLastDial, type LastDials } from '../../host/waits/graceful-close.js'
 import { ActionQueue } from './action-queue.js'
 import type { DialAction, DialInput } from '../../protocol/dial/actions.js'
 import { Dial, type DialOptions } from '../../protocol/dial/dial.js'

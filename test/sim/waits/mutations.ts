@@ -2,9 +2,9 @@
  * Plants bugs in `ready`, `settled` and `close`. The released version 0.10.0 had most of them.
  */
 import { printable } from '../../../lib/base/errors.js'
-import { GracefulClose } from '../../../lib/host/core/graceful-close.js'
-import { LastFailure } from '../../../lib/host/core/last-failure.js'
-import { Readiness, ReadyWait } from '../../../lib/host/core/readiness.js'
+import { GracefulClose } from '../../../lib/host/waits/graceful-close.js'
+import { LastFailure } from '../../../lib/host/waits/last-failure.js'
+import { Readiness, ReadyWait } from '../../../lib/host/waits/ready.js'
 import { StreamLabels } from '../../../lib/host/core/stream-labels.js'
 import { Dial } from '../../../lib/protocol/dial/dial.js'
 import { Obstacles } from '../../../lib/protocol/sync/obstacle.js'

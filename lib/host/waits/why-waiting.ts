@@ -5,7 +5,7 @@ import { printable, shown } from '../../base/errors.js'
 import type { Obstacle } from '../../protocol/sync/obstacle.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Sessions } from '../../protocol/sync/sessions.js'
-import { doubtOf, type Coherence } from './coherence.js'
+import { doubtOf, type Coherence } from '../core/coherence.js'
 
 /** One sentence about a peer, and a remedy that may serve several peers. */
 export type Holdup = { problem: string; remedy?: string | undefined }
