@@ -6,7 +6,7 @@
  */
 import { GossipError, misuse } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
-import { isGroupRoom } from '../host/core/layer.js'
+import { isGroupRoom } from '../host/core/group-part.js'
 import { ticketIn } from '../private/pasted.js'
 import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
 import { isRefusal, messageIn, refused, roomStates, type Replacement, type Request, type Standing } from './messages.js'

@@ -6,7 +6,7 @@
 import { LazyMap } from '../base/lazy.js'
 import { isCount } from '../base/limits.js'
 import { trace } from '../base/trace.js'
-import { isGroupRoom } from '../host/core/layer.js'
+import { isGroupRoom } from '../host/core/group-part.js'
 import { roomOf } from '../private/secret.js'
 import { isToken, must } from '../protocol/wire/checks.js'
 import type { RoomsOptions } from '../rooms/options.js'

@@ -4,7 +4,7 @@
  */
 import { GossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
-import { isGroupRoom } from '../host/core/layer.js'
+import { isGroupRoom } from '../host/core/group-part.js'
 import type { Rooms } from '../rooms/rooms.js'
 import type { Admissions } from './admissions.js'
 import type { Change } from './ledger.js'

@@ -7,7 +7,7 @@
 import { GossipError, misuse, shown } from '../base/errors.js'
 import { isObject } from '../base/json.js'
 import { Queue } from '../base/queue.js'
-import { isGroupRoom } from '../host/core/layer.js'
+import { isGroupRoom } from '../host/core/group-part.js'
 import type { Device } from './device.js'
 import type { GroupRow } from './group-row.js'
 

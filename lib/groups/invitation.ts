@@ -5,7 +5,7 @@
  * letters and digits, because chat programs change `_` and `--`.
  */
 import { GossipError, isGossipError, reasonIn } from '../base/errors.js'
-import { groupRoomPrefix, isGroupRoom } from '../host/core/layer.js'
+import { groupRoomPrefix, isGroupRoom } from '../host/core/group-part.js'
 import { openGroup } from '../private/group.js'
 import { otherText, unformatted } from '../private/pasted.js'
 import { readSecret } from '../private/secret.js'

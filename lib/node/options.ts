@@ -3,7 +3,7 @@
  */
 import type { Core } from '../host/core/core.js'
 import { createCore } from '../host/core/create.js'
-import { refuseGroup } from '../host/core/layer.js'
+import { refuseGroup } from '../host/core/group-part.js'
 import { checkOptions, flag, type Rule, type Rules } from '../base/option-rules.js'
 import type { CoreOptions } from '../host/core/options.js'
 import { GossipError, misuse } from '../base/errors.js'

@@ -2,7 +2,7 @@
  * Stands between a member's session and its stream. It seals what leaves, and opens what arrives.
  */
 import { GossipError } from '../base/errors.js'
-import type { SessionLayer } from '../host/stream/session-stream.js'
+import type { SessionEncryption } from '../host/stream/session-stream.js'
 import type { Session } from '../protocol/sync/session.js'
 import type { Frame } from '../protocol/wire/message.js'
 import type { Parsed } from '../protocol/wire/parse.js'
@@ -15,7 +15,7 @@ import { Opener } from './opener.js'
 import type { PubGauge } from './pub-gauge.js'
 import { Sealer } from './sealer.js'
 
-export class BoxedSession implements SessionLayer {
+export class BoxedSession implements SessionEncryption {
   readonly changeSteps = 10
   readonly #sealer: Sealer
   readonly #opener: Opener

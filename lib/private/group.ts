@@ -5,7 +5,7 @@ import { misuse, shown } from '../base/errors.js'
 import { Shown } from '../base/inspectable.js'
 import type { Limits } from '../base/limits.js'
 import type { Core } from '../host/core/core.js'
-import type { GroupPart, Layer } from '../host/core/layer.js'
+import type { GroupPart, Encryption } from '../host/core/group-part.js'
 import type { LoadOptions } from '../host/core/loader.js'
 import { chosenStamps, type CoreOptions } from '../host/core/options.js'
 import type { Cautions } from '../protocol/replica/replica-options.js'
@@ -123,7 +123,7 @@ export class Group extends Shown implements GroupPart {
   }
 
   /** @internal */
-  attach(core: Core): Layer {
+  attach(core: Core): Encryption {
     const anchors = new Anchors(core)
     const clocks = new ClockWatch(core)
     return {

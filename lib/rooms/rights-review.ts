@@ -5,7 +5,7 @@
  * results cannot change without a load.
  */
 import { ignore } from '../base/pull.js'
-import { isGroupRoom } from '../host/core/layer.js'
+import { isGroupRoom } from '../host/core/group-part.js'
 import type { LoadedStore } from './loaded-store.js'
 import type { Room } from './room.js'
 import type { Rooms } from './rooms.js'
@@ -43,7 +43,7 @@ export class RightsReview {
     if (this.#isGone(room)) return
     // The application may keep the `signed` of its last call, for `follow`.
     signed?.forwardTo(room.options.signed)
-    const hasNewKey = store.core.layer === undefined && JSON.stringify(key) !== JSON.stringify(room.options.key)
+    const hasNewKey = store.core.encryption === undefined && JSON.stringify(key) !== JSON.stringify(room.options.key)
     if (!hasNewKey && authorize === room.options.authorize && !this.#locked.has(room)) return
     if (hasNewKey) store.setKey(key)
     store.setAuthorize(authorize)

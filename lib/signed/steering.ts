@@ -221,7 +221,7 @@ export class Steering {
 
   /**
    * Makes the handles of `by` read again, because these identities show again or no longer. Nothing has
-   * expired: `expire` is how a core tells its readers that a name's value has changed without a write.
+   * expired: `expire` is how a core tells its subscribers that a name's value has changed without a write.
    */
   #refreshReaders(identities: readonly Identity[]): void {
     for (const name of this.signing.sharedNamesOf(identities)) if (name.isHeld) this.core.replica.listener.expire(name)

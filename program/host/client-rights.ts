@@ -2,7 +2,7 @@
  * Turns `--client-right` into the option `authorize` of a host.
  */
 import { clientHost } from '../../lib/client/server/server.js'
-import type { Authorize } from '../../lib/host/core/authority.js'
+import type { Authorize } from '../../lib/host/core/authorize.js'
 import type { ClientRight } from '../../lib/client/server/writes.js'
 import { exits, Failure } from '../common/failure.js'
 import { suggestion } from '../common/flags.js'

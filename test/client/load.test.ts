@@ -2,7 +2,7 @@
  * Tests that many clients, or a greedy one, neither stop the server nor delay the other clients.
  */
 import test from 'tape'
-import type { Authorize } from '../../lib/host/core/authority.js'
+import type { Authorize } from '../../lib/host/core/authorize.js'
 import { slow } from '../support/slow.js'
 import { FakeClient, fakeOf } from './fake-client.js'
 import { sceneOf } from './stories.js'

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { passingChannel } from '../../lib/protocol/wire/client-messages.js'
-import type { Authorize } from '../../lib/host/core/authority.js'
+import type { Authorize } from '../../lib/host/core/authorize.js'
 import { told } from '../support/nodes.js'
 import { slow } from '../support/slow.js'
 import { fakeOf } from './fake-client.js'

@@ -78,7 +78,7 @@ export function foundAtEnds(): number {
   left.increment('lease', 1, world.now + 2_000)
   world.link(left, right, fast)
   world.run(20_000)
-  return left.replica.audits.differences + right.replica.audits.differences
+  return left.replica.auditCounts.differences + right.replica.auditCounts.differences
 }
 
 /** A host does not know until when a name lives, though it holds all its cells: whether it is told. */

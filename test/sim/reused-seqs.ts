@@ -232,8 +232,8 @@ class Town extends History {
   /** Who has not counted all that is said in cells. */
   uncounted(): string[] {
     return this.hosts.flatMap((
-      { name, replica: { checksums } }
-    ) => (checksums?.embodiesAll === true ? [] : [`${name} has not counted all that is said in cells`]))
+      { name, replica: { audits } }
+    ) => (audits?.embodiesAll === true ? [] : [`${name} has not counted all that is said in cells`]))
   }
 
   /** Whose count of that is another than what is said. */
@@ -241,17 +241,17 @@ class Town extends History {
     const { failed } = this
     this.failed = false
     if (failed) return []
-    return this.hosts.flatMap(({ name, replica: { log, checksums } }) => {
-      if (checksums?.embodiesAll !== true) return []
+    return this.hosts.flatMap(({ name, replica: { log, audits } }) => {
+      if (audits?.embodiesAll !== true) return []
       // What is counted, less what is said: in all, and in each span of those that end.
       const sums = new Map<unknown, number>()
       const add = (part: unknown, bodies: number): unknown => sums.set(part, ((sums.get(part) ?? 0) + bodies) | 0)
-      for (const digest of checksums.byFeature.values()) {
+      for (const digest of audits.byFeature.values()) {
         add('all', digest.sumFrom(0).bodies)
         for (const span of digest.spans.values()) add(span, span.bodies)
       }
       for (const change of log.cells()) {
-        const digest = checksums.of(change.name.kind)
+        const digest = audits.of(change.name.kind)
         const bodies = digest?.cell(change, true).bodies ?? 0
         for (const part of ['all', digest?.spans.get(digest.spanOf(change.name)) ?? 'buckets']) add(part, -bodies)
       }

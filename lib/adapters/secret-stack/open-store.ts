@@ -2,7 +2,7 @@
  * Creates the store of a peer, on the journal of its identity.
  */
 import { limits } from '../../base/limits.js'
-import type { Authorize } from '../../host/core/authority.js'
+import type { Authorize } from '../../host/core/authorize.js'
 import { createStore, type Store } from '../../host/store/store.js'
 import { openJournal } from '../../journal/open.js'
 import type { Journal } from '../../protocol/persistence/journal.js'

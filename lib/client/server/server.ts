@@ -55,7 +55,7 @@ export class ClientServer implements GuestContext {
 
   constructor(readonly store: Store, private readonly node: ServerContext, random: (() => number) | undefined) {
     const { core, replica } = store
-    if (core.layer !== undefined)
+    if (core.encryption !== undefined)
       throw misuse('a store with the option group serves no clients, because they would get its data unencrypted')
     this.#views = new Map(kinds.map((kind) => [kind, new KindView(store, kind, () => this.#rounds.request())]))
     this.#visits = new Visits(replica, random)
@@ -152,10 +152,10 @@ export class ClientServer implements GuestContext {
 
   /** @throws GossipError `ERR_KEY`, `ERR_RIGHT` */
   #authorize({ user, client }: Connection, address: string | null): Writes {
-    const { store, store: { replica: { keyCheck } } } = this
-    if (keyCheck.handshake !== null && client !== 'keyless') throw keylessClient()
+    const { store, store: { replica: { accessControl } } } = this
+    if (accessControl.handshake !== null && client !== 'keyless') throw keylessClient()
     const access = { id: user ?? address, host: null, isPublic: true, onError: this.#onAuthorizeError }
-    return new Writes(store, keyCheck.authorize(access, { host: clientHost, life: '' }))
+    return new Writes(store, accessControl.authorize(access, { host: clientHost, life: '' }))
   }
 
   /** A client chooses the value that `write` gets, and must not end the process by an odd one. */

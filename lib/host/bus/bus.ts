@@ -2,7 +2,7 @@
  * Implements the bus, an event emitter across hosts. All other hosts receive a host's events once,
  * in the order in which it emitted them. The API follows the package verbose.
  *
- * A bus is one of the log's readers. Each event is a change, so it uses the same acknowledgements
+ * A bus is a subscriber of a core. Each event is a change, so it uses the same acknowledgements
  * (`have`) and the same catch-up as a store. Any topology of streams works.
  */
 import type { Core } from '../core/core.js'
@@ -77,7 +77,7 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
         }
       }
     )
-    this.detach = core.attach(this.reader())
+    this.detach = core.attach(this.subscriber())
   }
 
   /**
@@ -252,7 +252,7 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
     return this
   }
 
-  private reader(): CoreSubscriber {
+  private subscriber(): CoreSubscriber {
     const { stream, core } = this
     /** Expected hosts that were connected and have disconnected. */
     const away = new Set<string>()

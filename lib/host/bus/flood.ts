@@ -2,7 +2,7 @@
  * Implements the flood, which delivers each message once to every host. The API follows pull-flood.
  * Messages that were missed while a link was down arrive when it is back.
  *
- * A flood is one of the log's readers. Each message is a change, so it uses the same streams and
+ * A flood is a subscriber of a core. Each message is a change, so it uses the same streams and
  * sessions as a store.
  */
 import { Attached } from '../core/attached.js'

@@ -3,7 +3,7 @@
  */
 import { Core } from './core.js'
 import { checkOptions } from '../../base/option-rules.js'
-import { checkOwnGroup } from './layer.js'
+import { checkOwnGroup } from './group-part.js'
 import { coreRules } from './options.js'
 import type { CoreOptions } from './options.js'
 import type { WithSigned } from './signed-part.js'

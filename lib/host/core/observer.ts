@@ -1,5 +1,5 @@
 /**
- * Passes what a replica and its sessions report on to the core's readers, events and pending waits.
+ * Passes what a replica and its sessions report on to the core's subscribers, events and pending waits.
  */
 import type { GossipListener } from '../../protocol/sync/listener.js'
 import type { Session } from '../../protocol/sync/session.js'
@@ -11,10 +11,10 @@ export function observerOf(core: Core): GossipListener {
   }
   return {
     change: (change) => {
-      for (const reader of core.readers) reader.change?.(change)
+      for (const subscriber of core.subscribers) subscriber.change?.(change)
     },
     expire: (name) => {
-      for (const reader of core.readers) reader.expire?.(name)
+      for (const subscriber of core.subscribers) subscriber.expire?.(name)
     },
     life: (lives) => core.notify('life', lives),
     connect: (session) => {
@@ -52,7 +52,7 @@ export function observerOf(core: Core): GossipListener {
     impostor: (session, author, seq) => core.notify('impostor', { author, seq, peer: core.peer(session) }),
     acknowledge: (session) => {
       reviewAcks(session)
-      for (const reader of core.readers) reader.acknowledge?.(session)
+      for (const subscriber of core.subscribers) subscriber.acknowledge?.(session)
       core.gracefulClose?.review(session)
     },
     heard: reviewAcks,

@@ -2,7 +2,7 @@
  * Chooses the core of a store, bus or flood: a shared one (the option `gossip`), or its own.
  */
 import type { Core } from './core.js'
-import { checkOwnGroup } from './layer.js'
+import { checkOwnGroup } from './group-part.js'
 import { checkOptions, hasCalls, type Rule, type Rules } from '../../base/option-rules.js'
 
 // A plain union would let the compiler accept a mixture, such as `{ gossip, host }`.

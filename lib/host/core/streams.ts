@@ -63,7 +63,7 @@ export class Streams {
         if (this.#isClosed && open.size === 0) this.#onIdle()
       },
       trace,
-      this.core.layer?.wrap(session)
+      this.core.encryption?.wrap(session)
     )
     open.set(session, { ...ends, stream })
     return { session, stream }

@@ -16,10 +16,12 @@ import { portionSteps, ReadPacer, stepsFor } from './pacing.js'
 import type { WakeQueue } from './wake-queue.js'
 
 /**
+ * A private group's encryption of one session, which replaces all frames.
+ *
  * Each method calls `done` once: at once or later. If it fails, it ends the session first. The
  * stream passes one frame at a time in each direction.
  */
-export interface SessionLayer {
+export interface SessionEncryption {
   /** The work for one change, in the steps of base/slices.ts. */
   readonly changeSteps: number
   /** `done` gets the frame that leaves in place of the session's; null after a failure. */
@@ -49,8 +51,8 @@ export class SessionStream implements Duplex<Frame, unknown> {
   readonly #alarm: Alarm
   /** The earliest time for which the alarm was set since an acknowledgement cancelled it. */
   #earliestAt = Infinity
-  /** Whether the open read waits for the layer. */
-  #isInLayer = false
+  /** Whether the open read waits for the encryption. */
+  #isEncrypting = false
   #isWoken = false
   /** The work of sending that the slicer has not counted yet. */
   #stepsOut = 0
@@ -62,7 +64,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
     private readonly wakeQueue: WakeQueue,
     onDone: () => void,
     private readonly trace: Trace | null = null,
-    private readonly layer?: SessionLayer
+    private readonly encryption?: SessionEncryption
   ) {
     this.pacer = new ReadPacer(session.replica.limits, time, slicer)
     this.#alarm = alarmOf(time, () => this.#tick())
@@ -130,14 +132,14 @@ export class SessionStream implements Duplex<Frame, unknown> {
   #serve(): void {
     const { openRead: cb, ended } = this.#duplex
     // A frame may just have arrived and moved the peer's timeout, so the alarm is set again.
-    if (cb === null || (this.#isInLayer && ended === null)) return this.#arm()
+    if (cb === null || (this.#isEncrypting && ended === null)) return this.#arm()
     const { changesOut } = this.session.counts
     const frame = ended === null ? this.session.pull(this.time.now()) : 'ended'
     const count = this.session.counts.changesOut - changesOut
-    if (this.layer === undefined || frame === null || frame === 'ended') return this.#answer(cb, frame, count)
-    this.#isInLayer = true
-    this.layer.send(frame, (replaced) => {
-      this.#isInLayer = false
+    if (this.encryption === undefined || frame === null || frame === 'ended') return this.#answer(cb, frame, count)
+    this.#isEncrypting = true
+    this.encryption.send(frame, (replaced) => {
+      this.#isEncrypting = false
       if (replaced === null) this.#serve()
       else this.#answer(cb, replaced, count)
     })
@@ -154,7 +156,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
     const isAck = 'a' in frame
     if (isAck && this.#earliestAt < this.session.heartbeat.pulledAt + staleMs) this.#alarm(this.#earliestAt = Infinity)
     const { bytesOut } = this
-    this.#stepsOut += stepsFor(this.session, frame, count, bytesOut - this.#earlierBytesOut) / 2 + this.#layerSteps(count)
+    this.#stepsOut += stepsFor(this.session, frame, count, bytesOut - this.#earlierBytesOut) / 2 + this.#encryptionSteps(count)
     this.#earlierBytesOut = bytesOut
     this.#lastOut = frame
     this.#duplex.send(frame)
@@ -162,14 +164,14 @@ export class SessionStream implements Duplex<Frame, unknown> {
     if (isAck) this.#arm()
   }
 
-  #layerSteps(count: number): number {
-    return count * (this.layer?.changeSteps ?? 0)
+  #encryptionSteps(count: number): number {
+    return count * (this.encryption?.changeSteps ?? 0)
   }
 
-  /** Lets the layer open a received frame, or verifies its signatures. */
+  /** Lets the encryption open a received frame, or verifies its signatures. */
   #unwrap(frame: unknown, next: () => void): void {
-    const { layer, pacer, session: { signed } } = this
-    if (layer !== undefined) layer.receive(frame, (messages) => this.#onFrame(frame, next, messages))
+    const { encryption, pacer, session: { signed } } = this
+    if (encryption !== undefined) encryption.receive(frame, (messages) => this.#onFrame(frame, next, messages))
     else if (signed === null) this.#onFrame(frame, next)
     else pacer.beginSealed(frame, () => signed.verify(frame, () => this.#onFrame(frame, next), pacer.delay))
   }
@@ -184,7 +186,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
     const { drops } = log
     const count = this.session.receive(frame, now, messages)
     if (this.session.state !== 'open') return this.#duplex.discard(next)
-    const steps = stepsFor(this.session, frame, count, bytes) + this.#layerSteps(count)
+    const steps = stepsFor(this.session, frame, count, bytes) + this.#encryptionSteps(count)
     this.pacer.read(count, steps + dropSteps * (log.drops - drops), now, next)
   }
 
@@ -195,7 +197,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
   }
 
   #arm(): void {
-    const isBusy = this.#duplex.openRead === null || this.#isInLayer
+    const isBusy = this.#duplex.openRead === null || this.#isEncrypting
     const at = Math.min(this.session.deadlineAt, isBusy ? Infinity : this.session.nextAt)
     this.#earliestAt = Math.min(this.#earliestAt, at)
     this.#alarm(at)

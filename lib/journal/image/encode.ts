@@ -122,7 +122,7 @@ export class Encoder {
     const { name: { kind: kindName, text }, part, body } = cell
     const kind = this.kinds.kind(kindName)
     // A start restores events after all other cells, and gives them to the event buffer.
-    if (kindName === eventKind || kind.fleeting === true) return this.#addEntry([cellKey(cell), contentOf(this.#contents, cell)])
+    if (kindName === eventKind || kind.isEvent === true) return this.#addEntry([cellKey(cell), contentOf(this.#contents, cell)])
     const row = this.#cellCount
     this.#cellCount += 1
     this.#oldRows[row] = cell.row

@@ -2,7 +2,7 @@
  * Creates the stores and nodes of pages and workers.
  */
 import { checkOptions } from '../../base/option-rules.js'
-import { checkOwnGroup, refuseGroup } from '../../host/core/layer.js'
+import { checkOwnGroup, refuseGroup } from '../../host/core/group-part.js'
 import { misuse } from '../../base/errors.js'
 import type { Schema } from '../../base/schema.js'
 import type { AnyEvents } from '../../host/bus/bus.js'

@@ -96,7 +96,7 @@ export class OpenLinks {
    */
   #accessOf(link: Link, { isPublic = false, origin }: Connection): Pick<Access, 'isPublic' | 'onServerName'> {
     if (origin !== undefined) return { isPublic: true }
-    if (!isPublic || this.core.replica.keyCheck.handshake !== null) return {}
+    if (!isPublic || this.core.replica.accessControl.handshake !== null) return {}
     let isReported = false
     const report = (): void => {
       const problem =

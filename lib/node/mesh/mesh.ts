@@ -86,7 +86,7 @@ export class Mesh implements MemberNode, NodeMesh {
 
   trusts(session: Session): boolean {
     // The signature of a signed host does not count, because anybody can make an identity.
-    const isProven = session.replica.keyCheck.handshake !== null || session.options.host !== null
+    const isProven = session.replica.accessControl.handshake !== null || session.options.host !== null
     const address = this.addressOf(session)
     const isServer = session.permit?.isServer !== false
     if (isServer && (isProven || address === null || scopeOf(address) !== 'public')) return true

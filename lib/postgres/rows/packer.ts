@@ -104,7 +104,7 @@ export class Packer {
     rows.add(field ?? `${author.id} ${name.kind} ${author.timeline?.starts.at(-1)?.[0]}`, headOf, line)
     if (known !== null) stored.ends.set(keyOf(name.kind, name.text), known)
     this.#hasExpiries ||= (known ?? expire) !== null
-    this.hasEmitted ||= kind.fleeting === true && author === replica.own
+    this.hasEmitted ||= kind.isEvent === true && author === replica.own
     return line.length
   }
 

@@ -95,7 +95,7 @@ export class Replay {
     const arrival = log.end + 1
     const outcome = replica.learn(change)
     // Events expire soon, so one over the limits does not fail the room.
-    if (misfits.has(outcome) && kind.fleeting !== true) {
+    if (misfits.has(outcome) && kind.isEvent !== true) {
       throw new Error(`it holds ${run.kind} ${shown(text)}, whose ${outcome} the option 'limits' or 'numbers' does not allow`)
     }
     stored.heldOf(author).note(seq, replica.limits.rangesMax)

@@ -127,7 +127,7 @@ export class Audit {
    * has no checksum.
    */
   hear(theirs: RootChecksum | null, echo: number, now: number): void {
-    const { session, session: { replica: { audits, limits, own } }, tree, checksums, verdict: comparison } = this
+    const { session, session: { replica: { auditCounts, limits, own } }, tree, checksums, verdict: comparison } = this
     // The peer would wait for checksums for good. A node reconnects, and says a new hello.
     if (tree !== null && session.extension !== null && this.#isOutdated) return session.close()
     if (tree === null || !this.active || !session.synced) return
@@ -136,7 +136,7 @@ export class Audit {
     const { from } = theirs
     if (from % tree.spanMs !== 0 || !checksums.count(now)) return
     const ours = tree.root(from, checksums.embodiesAll)
-    audits.rounds += 1
+    auditCounts.rounds += 1
     if (comparison.receive(theirs, echo, ours, sent, now)) {
       this.kept = this.repairs = null
       return this.#differ(0)
@@ -144,7 +144,7 @@ export class Audit {
     const isInitiator = byBytes(own.host, session.peer?.host ?? '') < 0
     const bodies = isInitiator && session.sender.drained ? comparison.begin(ours, theirs, now) : null
     if (bodies === null) return
-    audits.audits += 1
+    auditCounts.audits += 1
     this.#found = 0
     this.messages.push((at) => {
       const compared = new HashTree(tree.checksums, Math.round(at) >>> 0, bodies, checksums.quietMark(at))
@@ -248,13 +248,13 @@ export class Audit {
 
   /** Records that `count` positions differ at the peer. */
   #differ(count: number): void {
-    const { open, session, session: { replica: { audits, listener } } } = this
+    const { open, session, session: { replica: { auditCounts, listener } } } = this
     if (this.#found !== null) this.#found += count
     if (count > 0) this.#expectRepairs()
     if (count === open) return
     this.open = count
     if (open === 0) {
-      audits.differences += count
+      auditCounts.differences += count
       listener.differ(session, count)
     }
     session.review()

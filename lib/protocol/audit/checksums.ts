@@ -111,9 +111,9 @@ export class Checksums implements LogChecksums {
     const hashValue = (change: Change): number => hashSaid(replica.kind(change.name.kind), change)
     const newChecksums = (): CellChecksums => new CellChecksums(replica.limits.skewMsMax, hashValue)
     for (const feature of [auditFeature, markerFeature]) this.byFeature.set(feature, newChecksums())
-    for (const { kind, fleeting } of kinds) {
+    for (const { kind, isEvent } of kinds) {
       const feature = commonKinds.has(kind) ? auditFeature : commonKinds.has(unmarked(kind)) ? markerFeature : kind
-      if (fleeting === true || (!this.byFeature.has(feature) && this.byFeature.size >= ownKindsMax + 2)) continue
+      if (isEvent === true || (!this.byFeature.has(feature) && this.byFeature.size >= ownKindsMax + 2)) continue
       const checksums = this.byFeature.get(feature) ?? newChecksums()
       this.byFeature.set(feature, checksums)
       this.byKind.set(kind, checksums)

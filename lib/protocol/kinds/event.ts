@@ -19,7 +19,7 @@ export const eventKind = 'event'
 const numberPattern = /^[1-9][0-9]{0,15}$/
 
 export class EventKind extends TextKind {
-  readonly fleeting = true
+  readonly isEvent = true
 
   constructor(limits: { bodyBytesMax: number; depthMax: number }) {
     super(eventKind, limits)

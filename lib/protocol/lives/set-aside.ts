@@ -61,7 +61,7 @@ export class SetAside {
     const kind = replica.kind(name.kind)
     const known = name.expiry?.expire ?? null
     const overAt = replica.lifetimes.overAt(name.kind, known)
-    if (kind.fleeting === true || this.#isTrusted(overAt)) return
+    if (kind.isEvent === true || this.#isTrusted(overAt)) return
     if (name.markers !== undefined && replica.lifetimes.isOver(name.markers)) this.keep(name.markers)
     this.#names.add(nameKey(name))
     const quotes = kind instanceof CounterKind ? kind.markers.highest(name) : null

@@ -45,7 +45,7 @@ export class Expiry implements Due {
    * The change in row `bearer`, if it still has the current expiry; otherwise null. Sessions send
    * it together with the name's other changes, so that peers can forward the expiry.
    */
-  get saying(): Change | null {
+  get lastSetBy(): Change | null {
     const cell = this.bearer === noRow ? null : this.cells.at(this.bearer)
     return cell !== null && isLive(cell) && cell.expire === this.expire && cell.name.row === this.row ? cell : null
   }

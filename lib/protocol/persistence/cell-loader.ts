@@ -119,7 +119,7 @@ export class CellLoader {
     replica.signing?.journal.loadCell(change, value)
     // If the name has expired since, listeners are notified, unless they already were.
     replica.lifetimes.extend(name, expire, change)
-    if (kind.fleeting === true) replica.eventBuffer?.restore(change)
+    if (kind.isEvent === true) replica.eventBuffer?.restore(change)
   }
 }
 
@@ -133,7 +133,7 @@ function decodeCell(kind: Kind, part: string, value: string): StoredCell {
   }
   const [seq, expire, body, arrival] = readCell(value)
   // Events expire soon, so one that exceeds the current limits does not prevent the start.
-  return [seq, expire, kind.decode(body, part) ?? (kind.fleeting && JSON.stringify(body)), arrival]
+  return [seq, expire, kind.decode(body, part) ?? (kind.isEvent && JSON.stringify(body)), arrival]
 }
 
 /**

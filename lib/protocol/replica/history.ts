@@ -33,7 +33,7 @@ export function historyShareOf(replica: Replica, cells: RankIndex<Change>): Hist
     const kind = replica.kind(name.kind)
     const bytes = weightOf(kind, cell)
     sum.allBytes += bytes
-    if (kind.fleeting === true) continue
+    if (kind.isEvent === true) continue
     // A cell outlives its own expiry if later writes extend the name.
     const endsAt = momentOf(cell.expire ?? name.expiry?.expire ?? null)
     if (endsAt <= now + soonMs && (endsAt > now || !replica.lifetimes.isLive(name))) continue

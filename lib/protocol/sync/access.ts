@@ -42,7 +42,7 @@ export type Access = {
 type PermitOf = (stream: Access, peer: Pick<Peer, 'host' | 'life'>) => Permit | null
 
 /** Authenticates and authorizes a host's peers. By default, it admits every peer with all rights. */
-export class KeyCheck {
+export class AccessControl {
   constructor(
     /** Begins the handshake of a new session; null if the network has no key. */
     public handshake: (() => Handshake) | null = null,

@@ -27,7 +27,7 @@ export class FalseClaims {
    */
   stored(change: Change, repairs: boolean, wasClaimed: boolean, replaces: boolean): void {
     const { replica } = this
-    if (replaces && replica.signing === null) return void (replica.audits.mended += 1)
+    if (replaces && replica.signing === null) return void (replica.auditCounts.mended += 1)
     const { author, seq, name, from } = change
     const isImported = from === 0
     const isRepair = repairs || replica.sessions.of(from)?.audit.findsHoles === true
@@ -38,7 +38,7 @@ export class FalseClaims {
       return
     }
     if (isImported && !wasClaimed) return
-    if (wasClaimed) replica.audits.mended += 1
+    if (wasClaimed) replica.auditCounts.mended += 1
     for (const { number, sends, peer, sender } of replica.sessions) {
       if (number !== from && sends && peer?.covers(author, seq) === true) sender.backlog.repeat(change)
     }

@@ -76,7 +76,7 @@ export class Tenant {
 
   /** A member would show the group's data in clear, and a pub would take writes that are not boxed. */
   #isOfGroup(core: Core): boolean {
-    return core.layer !== undefined || this.room.options.roomDigest === 'vector'
+    return core.encryption !== undefined || this.room.options.roomDigest === 'vector'
   }
 
   #serve(core: Core, Server: typeof ClientServer): ClientServer {

@@ -30,9 +30,9 @@ test('hashes at most 2,500 values a round when idle, and usually has hashed all'
   const store = storeAt(clock, 'a')
   link(store, storeAt(clock, 'b'))
   clock.run(1_000)
-  const { checksums } = replicaOf(store)
+  const { audits } = replicaOf(store)
   let hashed = 0
-  for (const digest of checksums?.byFeature.values() ?? []) {
+  for (const digest of audits?.byFeature.values() ?? []) {
     const { embody } = digest
     digest.embody = (change: Change) => {
       hashed += 1
@@ -48,7 +48,7 @@ test('hashes at most 2,500 values a round when idle, and usually has hashed all'
     most = Math.max(most, hashed)
     all += hashed
     hashed = 0
-    if (checksums?.embodiesAll === true) complete += 1
+    if (audits?.embodiesAll === true) complete += 1
   }
   t.equal(most, 2_500, 'in one round')
   t.ok(all >= 2 * cells, `each value is hashed anew now and then: ${all} in ${rounds} rounds`)

@@ -73,7 +73,7 @@ export const boxMistakes: readonly Mistake[] = [
   {
     name: 'a stream is not wrapped',
     story: 'sends no name or value in clear',
-    patches: [replace('the layer of a core', (real) =>
+    patches: [replace('the encryption of a core', (real) =>
       function(core) {
         return { ...real.call(this, core), wrap: () => undefined as never }
       })]

@@ -310,10 +310,10 @@ test('hosts converge after random histories with conflicting values, and connect
 testOnce('counts values when a host is idle, not while changes flow', slow, (t) => {
   const { network, hosts: [a] } = line('ab')
   if (a === undefined) return t.fail('there is a host')
-  const { checksums } = replicaOf(a.store)
+  const { audits } = replicaOf(a.store)
   for (let i = 0; i < 100; i += 1) a.store.counter(`calls-${i}`).increment()
   let hashed = 0
-  for (const digest of checksums?.byFeature.values() ?? []) {
+  for (const digest of audits?.byFeature.values() ?? []) {
     const { embody, take } = digest
     Object.assign(digest, {
       embody: (change: Change) => {
@@ -330,9 +330,9 @@ testOnce('counts values when a host is idle, not while changes flow', slow, (t) 
     a.store.counter(`calls-${i % 10}`).increment()
     network.run(25)
   }
-  t.deepEqual([hashed, checksums?.embodiesAll], [0, false], 'in twenty rounds')
+  t.deepEqual([hashed, audits?.embodiesAll], [0, false], 'in twenty rounds')
   network.run(3 * brisk.pingMs)
-  t.deepEqual([hashed, checksums?.embodiesAll], [100, true])
+  t.deepEqual([hashed, audits?.embodiesAll], [100, true])
   for (let i = 0; i < 50; i += 1) a.store.counter('calls-1').increment()
   t.equal(hashed, 101, 'a cell that is written to often is taken out once')
   network.run(3 * brisk.pingMs)

@@ -315,10 +315,10 @@ for (const embodied of [false, true]) {
       store.set(`s${i % 7}`).add(`e${i}`)
     }
     store.set('s1').extend('never')
-    const { log, checksums } = replicaOf(store)
-    if (checksums === null) return t.fail('a store audits')
-    const tree = new HashTree([...checksums.byFeature.values()], 0, embodied)
-    while (!checksums.embody(100));
+    const { log, audits } = replicaOf(store)
+    if (audits === null) return t.fail('a store audits')
+    const tree = new HashTree([...audits.byFeature.values()], 0, embodied)
+    while (!audits.embody(100));
     const addresses = Array.from({ length: 64 }, (_, i) => digitsOf(i, 1))
     const steps = tree.scan(log, new Set(addresses), 1_000, 10)
     let step = steps.next()

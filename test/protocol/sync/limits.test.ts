@@ -142,10 +142,10 @@ edge('auditEntriesMax', 'a message of an audit has so many entries; one more end
 })
 
 edge('auditPlacesMax', 'an audit tells so many positions apart; where there is one more it goes by the sums of parts', (t) => {
-  const { log, checksums } = replicaOf(storeWith(4))
-  if (checksums === null) return t.fail('a store audits')
+  const { log, audits } = replicaOf(storeWith(4))
+  if (audits === null) return t.fail('a store audits')
   const placesAt = (placesMax: number): number | undefined => {
-    const { value } = new HashTree([...checksums.byFeature.values()]).scan(log, new Set(['']), placesMax, Infinity).next()
+    const { value } = new HashTree([...audits.byFeature.values()]).scan(log, new Set(['']), placesMax, Infinity).next()
     return value?.get('')?.positions?.size
   }
   t.equal(placesAt(4), 4, 'at the limit')

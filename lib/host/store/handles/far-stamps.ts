@@ -37,7 +37,7 @@ export class FarStamps implements StampWatcher {
   #alarm({ author }: Incoming, { stamp }: Written, name?: Name): void {
     const { core, core: { replica, time } } = this
     const ms = Math.round(stamp / stampsPerMs - replica.clock())
-    if (ms <= replica.limits.skewMsMax || core.layer !== undefined || time.now() < this.#quietUntil) return
+    if (ms <= replica.limits.skewMsMax || core.encryption !== undefined || time.now() < this.#quietUntil) return
     if (follows(stamp, name)) return
     this.#quietUntil = time.now() + quietMs
     const message = `A write of ${shown(author.host)} is dated ${Math.round(ms / 1_000)} seconds ahead of this host's clock. ` +

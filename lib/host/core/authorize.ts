@@ -2,7 +2,7 @@
  * Calls the user's `authorize`, and turns its result into a peer's permissions.
  */
 import { noRights } from '../../base/failures.js'
-import type { KeyCheck } from '../../protocol/sync/access.js'
+import type { AccessControl } from '../../protocol/sync/access.js'
 import { Permit } from '../../protocol/sync/access.js'
 import type { Rights } from '../../protocol/sync/access.js'
 import { check, checkOptions, flag, type Rule, type Rules } from '../../base/option-rules.js'
@@ -55,7 +55,7 @@ const answer: Rule = [
  * Wraps `authorize`. If a user's function throws, the error goes to `emitError` and access is
  * denied.
  */
-export function authorityOf(authorize: Authorize, emitError: (error: unknown) => void): KeyCheck['authorize'] {
+export function authorityOf(authorize: Authorize, emitError: (error: unknown) => void): AccessControl['authorize'] {
   return (stream, { host, life }) => {
     const { isPublic = false, onServerName, onError = emitError } = stream
     const ask = <Answer>(user: () => Answer): Answer | false => {

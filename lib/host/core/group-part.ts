@@ -1,12 +1,12 @@
 /**
- * Defines a *layer*: code that stands between each session of a core and its stream, and may replace
- * all frames. The option `group` brings one. Only `pull-gossip/private` has its code.
+ * Defines the option `group`, and the encryption that it puts between each session of a core and its
+ * stream. Only `pull-gossip/private` has the code of that encryption.
  */
 import { misuse } from '../../base/errors.js'
 import type { Limits } from '../../base/limits.js'
 import { hasCalls } from '../../base/option-rules.js'
 import type { Session } from '../../protocol/sync/session.js'
-import type { SessionLayer } from '../stream/session-stream.js'
+import type { SessionEncryption } from '../stream/session-stream.js'
 import type { Core } from './core.js'
 import type { CoreOptions } from './options.js'
 
@@ -30,17 +30,17 @@ export interface GroupPart {
   /** @internal */
   limitsOf(limits: Limits): Limits
   /** @internal Called once the core is complete. */
-  attach(core: Core): Layer
+  attach(core: Core): Encryption
 }
 
-export interface Layer {
+export interface Encryption {
   /** Called for each new session, before its first frame. */
-  wrap(session: Session): SessionLayer
-  /** Throws if the layer rules out this call. */
+  wrap(session: Session): SessionEncryption
+  /** Throws if a group rules out this call. */
   check(call: 'rekey' | 'prove'): void
-  /** Whether the layer may soon write or ask, so that a session should not end yet. */
+  /** Whether anchors may soon be written or compared, so that a session should not end yet. */
   isBusy(): boolean
-  /** Whether the layer needs no session, if a peer holds the same changes. It works after `close`. */
+  /** Whether the anchors need no session, if a peer holds the same changes. It works after `close`. */
   isSettled(): Promise<boolean>
 }
 
