@@ -15,7 +15,7 @@ import { momentOf } from '../protocol/log/expire-time.js'
 import type { Seq } from '../protocol/log/seq-set.js'
 import type { Session } from '../protocol/sync/session.js'
 import type { Late } from '../protocol/wire/message.js'
-import type { Parsed, Stated } from '../protocol/wire/parse.js'
+import type { Parsed, VectorEntry } from '../protocol/wire/parse.js'
 import { isAnotherAhead, isReportedAsEarly } from './anchors/early-writes.js'
 import type { PubGauge } from './pub-gauge.js'
 
@@ -94,7 +94,7 @@ export class ClockCheck {
     this.#refused = early.filter(({ author, seq }) => this.#hasReaderAgreed || this.isEarly(author.liveAt(seq), replica.clock()))
     for (const write of this.#refused) this.#withdraw(write)
     const hindered = this.#hindered()
-    for (const write of this.#hidden) if (!includes(hindered, write)) peer?.show(write.author, write.seq)
+    for (const write of this.#hidden) if (!includes(hindered, write)) peer?.noteReceived(write.author, write.seq)
     this.#hidden = this.#hidden.filter((write) => includes(hindered, write))
     if (!this.#isCaughtUp) return false
     this.#count = this.#refused.length || Number(this.#pubNow === null && this.#isReported())
@@ -134,7 +134,7 @@ export class ClockCheck {
     const held = peer?.held(author)
     if (peer === null || held?.covers(seq) !== true) return
     peer.refollow((id) => id === author.id)
-    peer.state(this.hide({ key: author.id, have: held.have, dots: held.ranges() }, write))
+    peer.takeEntry(this.hide({ key: author.id, have: held.have, dots: held.ranges() }, write))
   }
 
   #isReported(): boolean {
@@ -163,11 +163,11 @@ export class ClockCheck {
   }
 
   /** Returns an entry of a vector without a write. */
-  private hide(entry: Stated, write: Write): Stated {
+  private hide(entry: VectorEntry, write: Write): VectorEntry {
     const { key, have, dots } = entry
     const { author, seq } = write
     if (this.idOf(key) !== author.id) return entry
-    const ranges: Stated['dots'] = [[0, have], ...dots]
+    const ranges: VectorEntry['dots'] = [[0, have], ...dots]
     const at = ranges.findIndex(([from, to]) => from <= seq && seq <= to)
     const range = ranges[at]
     if (range === undefined) return entry

@@ -2,7 +2,7 @@
  * Runs `pull-gossip decode`: prints the messages captured from one direction of a connection.
  */
 import { limits } from '../../lib/base/limits.js'
-import type { Parsed, Stated } from '../../lib/protocol/wire/parse.js'
+import type { Parsed, VectorEntry } from '../../lib/protocol/wire/parse.js'
 import { parseAll } from '../../lib/protocol/wire/parse-optional.js'
 import { textOf } from '../count/unpack.js'
 import { exits, Failure, messageOf } from '../common/failure.js'
@@ -147,7 +147,7 @@ function changes(
 }
 
 /** Formats a version vector: each author, its sequence number, and the ranges held above it. */
-function listed(stated: readonly Stated[], names: Map<number, string>): string {
+function listed(stated: readonly VectorEntry[], names: Map<number, string>): string {
   if (stated.length === 0) return 'nothing new'
   return stated.map(({ key, have, dots }) => {
     const [, digits = '', id] = /^(\d+)(?:~(.*))?$/.exec(key) ?? []

@@ -223,7 +223,7 @@ export class GracefulClose {
   private isDone({ peer, sends, withholds, refusedByPeer, state, options, sender }: Session): boolean {
     if (state !== 'open') return true
     if (peer === null) return this.#holds(peer) || !options.send
-    const isAnswered = sender.ackSender.question.isAnsweredBy(peer.echoedTo)
+    const isAnswered = sender.ackSender.ackRequest.isAnsweredBy(peer.echoedTo)
     return !sends || peer.holdsAll || (isAnswered && (withholds || refusedByPeer.size > 0 || this.#holds(peer)))
   }
 

@@ -91,7 +91,7 @@ export class Exchange {
   finish(): Scope | null {
     const { peer, receives, sender: { ackSender }, replica: { log } } = this.session
     const scope = this.#scope
-    if (scope === null || this.#hasRequests || (receives && !ackSender.question.isAnsweredBy(peer?.echoedTo ?? 0))) return null
+    if (scope === null || this.#hasRequests || (receives && !ackSender.ackRequest.isAnsweredBy(peer?.echoedTo ?? 0))) return null
     this.#scope = null
     // A pub that lacked a change has forgotten all claims about its author.
     for (const author of log.everyAuthor()) if (author.series.size > 0) ackSender.restate(author)
@@ -147,7 +147,7 @@ export class Exchange {
     const entries = this.#authors.splice(0, authorsMax).map((author) => ({ author, have: 0, ranges: [] }))
     const names = this.#names.splice(0)
     for (const { author } of entries) sender.backlog.ask(author, new SeqSet())
-    for (const name of names.flatMap((one) => log.names.find(...one) ?? [])) sender.backlog.repeatName(name)
+    for (const name of names.flatMap((one) => log.names.find(...one) ?? [])) sender.backlog.resendName(name)
     sender.ackSender.oweClaim()
     sender.requestAck()
     if (!receives) return { w: {} }

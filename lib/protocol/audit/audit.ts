@@ -301,7 +301,7 @@ export class Audit {
     // Ask for the peer's expiring names too. After a restart, this host does not know how long the
     // two were disconnected.
     this.#askForExpiring()
-    backlog.repeatNames((name) => endsAt(name) < Infinity && this.checksums.of(name.kind) !== undefined)
+    backlog.resendNames((name) => endsAt(name) < Infinity && this.checksums.of(name.kind) !== undefined)
   }
 }
 
@@ -321,11 +321,11 @@ function resendItems({ replica: { log }, sender: { backlog } }: Session, items: 
   for (const { name: { kind, text }, part } of items) {
     const name = log.names.find(kind, text)
     if (name === undefined) continue
-    if (part === null) backlog.repeatName(name)
+    if (part === null) backlog.resendName(name)
     else {
       const changes = name.cells(part)
       // If the part has no cells, the peer lacks only the name's expiry. Any cell carries that.
-      for (const change of changes.length > 0 ? changes : name.cells().slice(0, 1)) backlog.repeat(change)
+      for (const change of changes.length > 0 ? changes : name.cells().slice(0, 1)) backlog.resend(change)
     }
   }
 }

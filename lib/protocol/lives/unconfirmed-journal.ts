@@ -36,7 +36,7 @@ export class UnconfirmedJournal {
 
   /** Whether a peer that sends no more changes confirms the journal. */
   isConfirmedBy({ ahead }: Peer): boolean {
-    return [...ahead ?? []].every(([author, { top }]) => this.of(author)?.echoes.isConfirmedBy(top) !== false)
+    return [...ahead ?? []].every(([author, { top }]) => this.of(author)?.returned.isConfirmedBy(top) !== false)
   }
 
   /** Whether changes that `change` supersedes must be dropped in this turn, to be rescued. */

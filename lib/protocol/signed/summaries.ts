@@ -80,7 +80,7 @@ export class Summaries {
     return this.compare('vector', authors.every((author) => this.canAcknowledge(author)) ? entries : null, (isEqual) => {
       session.sender.ackSender.start(isEqual ? moves : null)
       if (!isEqual || session.serving) return
-      for (const [key, have, dots] of entries) peer.state({ key, have, dots })
+      for (const [key, have, dots] of entries) peer.takeEntry({ key, have, dots })
       session.sender.backlog.startFrom(peer.vector)
       session.serve(peer)
     })

@@ -47,7 +47,7 @@ export class ChangeReceiver {
       const outcome = this.change(message, i, author, seq, kind, timeline, hashes?.[i])
       // The peer sent the change, so it holds this seq. The exception is a change that may be
       // forged (`impostor`, `lacked`): the peer may then lack the real change with that seq.
-      if (outcome !== 'impostor' && outcome !== 'lacked') peer.show(author, seq)
+      if (outcome !== 'impostor' && outcome !== 'lacked') peer.noteReceived(author, seq)
       if (outcome === 'duplicate' || outcome === 'repeat' || outcome === 'past') session.counts.addDuplicate()
       if (outcome === 'repeat') session.repeats.add()
       session.signed?.note(message, i, author, outcome)

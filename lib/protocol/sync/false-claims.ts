@@ -5,7 +5,7 @@ import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Replica } from '../replica/replica.js'
-import { renewProof } from './forgotten-ranges.js'
+import { renewRangeCheck } from './forgotten-ranges.js'
 
 export class FalseClaims {
   /** How often a new change arrived although a peer had claimed that this host holds it. */
@@ -40,13 +40,13 @@ export class FalseClaims {
     if (isImported && !wasClaimed) return
     if (wasClaimed) replica.auditCounts.mended += 1
     for (const { number, sends, peer, sender } of replica.sessions) {
-      if (number !== from && sends && peer?.covers(author, seq) === true) sender.backlog.repeat(change)
+      if (number !== from && sends && peer?.covers(author, seq) === true) sender.backlog.resend(change)
     }
   }
 
   /**
    * Forgets what this host and its peers are said to hold of an author, after a false claim. This
-   * host's vector keeps only `seq`, the change that showed the claim to be false. recheck.ts
+   * host's vector keeps only `seq`, the change that showed the claim to be false. ack-retry.ts
    * brings the entries back.
    */
   private withdraw(author: Author, seq: Seq): void {
@@ -58,7 +58,7 @@ export class FalseClaims {
       // Held-back changes wait for a vector entry that is forgotten now, so send them.
       session.sender.backlog.release()
       session.peer?.forget(author)
-      if (author.host === replica.own.host) renewProof(session)
+      if (author.host === replica.own.host) renewRangeCheck(session)
     }
   }
 }

@@ -83,7 +83,7 @@ export class HeldBack {
     if (this.authors.size === 0 || !this.authors.has(change.author)) return false
     const { author, seq, arrival, name, body } = change
     const { generations, session: { replica, heartbeat, sender: { ackSender } } } = this
-    if (ackSender.isClaimDue || ackSender.question.isWanted) return false
+    if (ackSender.isClaimDue || ackSender.ackRequest.isWanted) return false
     if (this.isEmpty) this.#startTimer(heartbeat.pulledAt)
     this.claimAt = Math.min(this.claimAt, heartbeat.pulledAt + claimMs)
     const generation = generations[1] ?? { from: arrival - 1, seqs: new Map<Author, Seq>(), supersedesOthers: false }

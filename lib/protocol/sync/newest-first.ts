@@ -40,7 +40,7 @@ export function canLead({ part, expire }: Change): boolean {
 
 /**
  * Whether an author is the peer itself. Its changes keep their order, because a peer with an old
- * journal tells from that order which ones it has lost (lives/echoes.ts).
+ * journal tells from that order which ones it has lost (lives/returned-writes.ts).
  */
 export function isPeersOwn({ host, life }: Author, peer: Pick<Author, 'host' | 'life'> | null): boolean {
   return host === peer?.host && life === peer.life

@@ -11,7 +11,7 @@
 import { hashFrom } from '../log/hash-lanes.js'
 import type { Author } from '../log/author.js'
 import { must } from '../wire/checks.js'
-import type { StatedAuthor } from './ack-sender.js'
+import type { EntrySnapshot } from './ack-sender.js'
 import type { Session } from './session.js'
 import { digestOfLines, lineOf } from './vector-digest.js'
 
@@ -27,7 +27,7 @@ export class VectorParts {
   /** The offer in this host's hello, as the bits of a part's index; -1 if there is none. */
   #offered = -1
   /** The entries and the sum of each part, until the peer's sums have come. */
-  #parts: { entries: StatedAuthor[]; sum: string }[] | null = null
+  #parts: { entries: EntrySnapshot[]; sum: string }[] | null = null
   /** This host's sums, until they are sent. */
   #unsent: string | null = null
 
@@ -53,8 +53,8 @@ export class VectorParts {
   }
 
   /** Cuts the first vector into parts, and computes their sums. */
-  begin(vector: readonly StatedAuthor[]): void {
-    const parts = Array.from({ length: this.count }, (): StatedAuthor[] => [])
+  begin(vector: readonly EntrySnapshot[]): void {
+    const parts = Array.from({ length: this.count }, (): EntrySnapshot[] => [])
     for (const entry of vector) parts[hashFrom(0, entry.author.id) & (parts.length - 1)]?.push(entry)
     const salt = this.saltLine()
     this.#parts = parts.map((entries) => ({ entries, sum: this.sumOf(entries, salt) }))
@@ -99,12 +99,12 @@ export class VectorParts {
     return `${digestOfLines(hellos.map(([digest, nonce]) => `${digest} ${nonce ?? ''}\n`))}\n`
   }
 
-  private sumOf(entries: readonly StatedAuthor[], salt: string): string {
+  private sumOf(entries: readonly EntrySnapshot[], salt: string): string {
     const lines = entries.map(({ author, have, ranges }) => lineOf(author.id, have, ranges))
     return digestOfLines([salt, ...lines]).slice(0, sumDigits)
   }
 
-  private assume(entries: readonly StatedAuthor[]): void {
-    for (const { author, have, ranges } of entries) this.session.peer?.state({ key: author.id, have, dots: ranges })
+  private assume(entries: readonly EntrySnapshot[]): void {
+    for (const { author, have, ranges } of entries) this.session.peer?.takeEntry({ key: author.id, have, dots: ranges })
   }
 }

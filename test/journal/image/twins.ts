@@ -55,7 +55,7 @@ const mayDiffer = {
     'RankIndex.$skips',
     'Seals.$restoredTo',
     'UnconfirmedWrites.$earlier.arrival',
-    'Echoes.$replaced.arrival',
+    'ReturnedWrites.$replaced.arrival',
     'JournalWriter.written.end'
   ],
   'caches of the last lookup': ['Cells.$cached', 'Names.$cached', 'Names.$group', 'Names.$text', 'Names.$hash', 'Names.$row'],

@@ -31,7 +31,7 @@ test('sends only the cells of a name when the name is resent over several frames
   probe.hear()
   const name = b.find('counter', 'lease')
   if (name === undefined) return t.fail('b has the counter')
-  session.sender.backlog.repeatName(name)
+  session.sender.backlog.resendName(name)
   t.deepEqual((session.pull(world.now) as unknown as Message[]).map(({ n, c }) => [n, c]), [[['lease'], [1]]], 'the first cell')
   replace(world, b)
   t.deepEqual(probe.hear().filter(({ n }) => (n as string[] | undefined)?.includes('lease')), [], 'the second cell is gone')

@@ -23,7 +23,7 @@ export const revertedFixes: readonly RevertedFix[] = [
     patches: [
       replace('how an export is recorded', () => () => Promise.resolve()),
       // The timeline of such a change also shows that it is an echo.
-      replace('whether a returning change is an echo', (real) =>
+      replace('whether a change is a returned write', (real) =>
         function(change) {
           return real.call(this, { ...change, timeline: null })
         })

@@ -34,7 +34,7 @@ export const crossedClaimMutations: readonly Mutation[] = [
     patches: [replace('what an answer without all acknowledgements leads to', (real) =>
       function(peer, echoedTo) {
         const { obstacles, sender } = this['session']
-        if (obstacles.hasLateWrite) sender.ackSender.question.takeAnswer(echoedTo)
+        if (obstacles.hasLateWrite) sender.ackSender.ackRequest.takeAnswer(echoedTo)
         else real.call(this, peer, echoedTo)
       })]
   },

@@ -1,7 +1,7 @@
 /**
  * Defines planted bugs of events: in their delivery order, and in how long they are kept.
  */
-import { answersAfterPass, questionEchoesNothing } from '../frame-stories.js'
+import { answersAfterPass, ackRequestEchoesNothing } from '../frame-stories.js'
 import { asksOthers, keptAgain, servesAll } from '../stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
@@ -34,15 +34,15 @@ export const eventMutations: readonly Mutation[] = [
       })]
   },
   {
-    name: 'the ping that follows a question also echoes an earlier ping',
-    story: () => !questionEchoesNothing(),
+    name: 'the ping that follows an ack request also echoes an earlier ping',
+    story: () => !ackRequestEchoesNothing(),
     patches: [replace('what a ping echoes', (real) =>
       function(now) {
         return real.call(this, now)
       })]
   },
   {
-    name: 'the claim of a full pass counts as the answer to a question',
+    name: 'the claim of a full pass counts as the answer to an ack request',
     story: () => !answersAfterPass(),
     patches: [replace('what follows when a claim is made', (real) =>
       function(moves) {

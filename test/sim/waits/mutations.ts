@@ -8,7 +8,7 @@ import { Readiness, ReadyWait } from '../../../lib/host/waits/ready.js'
 import { StreamLabels } from '../../../lib/host/core/stream-labels.js'
 import { Dial } from '../../../lib/protocol/dial/dial.js'
 import { Obstacles } from '../../../lib/protocol/sync/obstacle.js'
-import { Recheck } from '../../../lib/protocol/sync/recheck.js'
+import { AckRetry } from '../../../lib/protocol/sync/ack-retry.js'
 import { replacerOf, type Patch } from '../plant.js'
 import { method } from '../spot.js'
 import type { Script } from './script.js'
@@ -21,7 +21,7 @@ const replace = replacerOf({
   'which failure explains a wait': method(LastFailure, (it) => it.watch),
   'whether an id has passed to another host': method(StreamLabels, (it) => it.isReplaced),
   'what a ping does to an obstacle': method(Obstacles, (it) => it.review),
-  'when an overdue acknowledgement is asked for': method(Recheck, (it) => it.look),
+  'when an overdue acknowledgement is asked for': method(AckRetry, (it) => it.look),
   'which hosts close reports': method(GracefulClose, (it) => it.begin),
   'which hosts get a last dial': method(Dial, (it) => it.unlinked)
 })

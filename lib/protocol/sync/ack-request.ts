@@ -1,28 +1,28 @@
 /**
- * Tracks the *question*: a request for the peer's version vector, sent when a caller awaits an
- * acknowledgement. A ping follows the question, and its echo shows that the peer has received both.
+ * Tracks the *ack request*, which asks for the peer's version vector when a caller awaits an
+ * acknowledgement. A ping follows the request, and its echo shows that the peer has received both.
  */
-export class Question {
+export class AckRequest {
   /** `queued`: the frame is built, and may still wait for the journal. */
   #state: 'wanted' | 'queued' | 'sent' = 'sent'
-  /** The timestamp of the ping behind the last question; 0 before the first. */
+  /** The timestamp of the ping behind the last request; 0 before the first. */
   #pingAt = 0
-  /** Likewise for the first question, which follows the catch-up. */
+  /** Likewise for the first request, which follows the catch-up. */
   #firstPingAt = Infinity
-  /** What this host had claimed when the last question was built. */
+  /** What this host had claimed when the last request was built. */
   #queuedMoves = 0
-  /** The oldest question whose answer was not taken yet; null if there is none. */
+  /** The oldest request whose answer was not taken yet; null if there is none. */
   #open: { pingAt: number; moves: number } | null = null
 
   /** @param claimedMoves returns `log.moves` at this host's last claim */
   constructor(private readonly claimedMoves: () => number) {}
 
-  /** Whether a question is still to be sent, or to be answered. */
+  /** Whether a request is still to be sent, or to be answered. */
   get isOpen(): boolean {
     return this.#state !== 'sent' || this.#open !== null
   }
 
-  /** Whether a caller waits, and the question is not built yet. */
+  /** Whether a caller waits, and the request is not built yet. */
   get isWanted(): boolean {
     return this.#state === 'wanted'
   }
@@ -36,7 +36,7 @@ export class Question {
     this.#queuedMoves = this.claimedMoves()
   }
 
-  /** Notes that the question has left. A caller that came meanwhile needs another question. */
+  /** Notes that the request has left. A caller that came meanwhile needs another request. */
   send(pingAt: number): void {
     this.#firstPingAt = Math.min(this.#firstPingAt, pingAt)
     this.#open ??= { pingAt, moves: this.#queuedMoves }
@@ -45,12 +45,12 @@ export class Question {
     this.#pingAt = pingAt
   }
 
-  /** Whether a claim that came after this echo answers the last question that was wanted. */
+  /** Whether a claim that came after this echo answers the last request that was wanted. */
   isAnsweredBy(echoedTo: number): boolean {
     return this.#state === 'sent' && echoedTo >= this.#pingAt
   }
 
-  /** If this echo answers a question, returns `log.moves` at the claim before it, but only once. */
+  /** If this echo answers a request, returns `log.moves` at the claim before it, but only once. */
   takeAnswer(echoedTo: number): number | null {
     const open = this.#open
     if (open === null || echoedTo < open.pingAt) return null
@@ -58,7 +58,7 @@ export class Question {
     return open.moves
   }
 
-  /** Lets the next question count as the first. */
+  /** Lets the next request count as the first. */
   forgetFirst(): void {
     this.#firstPingAt = Infinity
   }

@@ -1,8 +1,9 @@
 /**
  * Decides whether a journal is old, when a peer or an import brings changes under unconfirmed seqs.
  *
- * Such a change is an *echo* if the journal has the same change. Its sender then got it from a copy
- * or an export. Any other change was lost from the journal, and the unconfirmed writes move (fork.ts).
+ * Such a change is a *returned write* if the journal has the same change. Its sender then got it from
+ * a copy or an export. Any other change was lost from the journal, and the unconfirmed writes move
+ * (fork.ts).
  */
 import { compared } from '../kinds/content-hash.js'
 import { copyOf, type Change } from '../log/change.js'
@@ -13,20 +14,20 @@ import { fork } from './fork.js'
 import { sharedBy } from './timeline.js'
 import type { UnconfirmedWrites } from './unconfirmed-writes.js'
 
-export class Echoes {
+export class ReturnedWrites {
   readonly #bySeq = new Map<Seq, Incoming>()
   /** Unconfirmed changes of earlier starts that this start overwrote or dropped, by seq. */
   readonly #replaced = new Map<Seq, Change>()
 
   constructor(private readonly replica: Replica, private readonly writes: UnconfirmedWrites) {}
 
-  /** The echoes so far. */
+  /** The returned writes so far. */
   get changes(): Iterable<Incoming> {
     return this.#bySeq.values()
   }
 
   /**
-   * Checks a received change of the author above `from`, and returns true for an echo.
+   * Checks a received change of the author above `from`, and returns true for a returned write.
    *
    * After any other change, the writes that the sender does not share have moved to a new author.
    * The caller can then accept the change.
@@ -44,7 +45,7 @@ export class Echoes {
       // Without timelines, a copy cannot know what the original will decide.
       writes.trust(change)
       return false
-    } else if (!this.#isEchoByContent(change)) return this.forkAt(Math.max(writes.publishedTo, upto), change)
+    } else if (!this.#isReturnedByContent(change)) return this.forkAt(Math.max(writes.publishedTo, upto), change)
     this.#bySeq.set(seq, change)
     return true
   }
@@ -86,17 +87,17 @@ export class Echoes {
   }
 
   /**
-   * Guesses whether a change is an echo, if timelines do not say it. The guess is wrong if a restored
-   * host has repeated a lost change exactly.
+   * Guesses whether a change is a returned write, if timelines do not say it. The guess is wrong if a
+   * restored host has repeated a lost change exactly.
    */
-  #isEchoByContent(incoming: Incoming): boolean {
+  #isReturnedByContent(incoming: Incoming): boolean {
     const { author, since, publishedTo, loaded } = this.writes
     const { seq, from } = incoming
     if (seq <= publishedTo && seq > since) return true
     if (seq > loaded) return false
     const stored = author.liveAt(seq) ?? this.#replaced.get(seq)
     // If the change with this seq was overwritten before this start, nothing is left to compare.
-    // Then guess by the source. An import (`from` is 0) is most likely an older export, so an echo.
+    // Then guess by the source. An import (`from` is 0) is most likely an older export, so a returned write.
     // A peer most likely has a change that the journal lost.
     return stored === undefined ? from === 0 : isEqual(incoming, stored)
   }

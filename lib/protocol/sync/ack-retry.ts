@@ -6,8 +6,8 @@
  * would then never come. So this host does for that author what a new session would do: it sends
  * what is unacknowledged, claims again, and asks for the peer's entry.
  *
- * It acts only on the answer to a question (question.ts), because no acknowledgement is in transit
- * then. It confirms nothing itself: only the peer's vector does.
+ * It acts only on the answer to an ack request, because no acknowledgement is in transit then.
+ * It confirms nothing itself: only the peer's vector does.
  */
 import type { Author } from '../log/author.js'
 import type { Peer } from './peer.js'
@@ -16,7 +16,7 @@ import type { Session } from './session.js'
 /** How often one state of an author is exchanged again. More would count as abuse (repeats.ts). */
 const triesMax = 2
 
-export class Recheck {
+export class AckRetry {
   /** The authors whose `movedAt` is at most this value were checked. */
   #checkedMoves = 0
   /** The authors that were exchanged again at the last answer, with their tries; null if none. */
@@ -27,22 +27,22 @@ export class Recheck {
 
   constructor(private readonly session: Session) {}
 
-  /** Call at each ping. Asks a question if an acknowledgement is overdue, although no caller waits. */
+  /** Call at each ping. Sends an ack request if an acknowledgement is overdue, although no caller waits. */
   look(peer: Peer): void {
     const { session, session: { heartbeat, sender, replica: { log, limits } } } = this
     if (heartbeat.echoedTo < this.#lookedAt + limits.pingMs) return
-    // A peer that sends no changes answers no question, but has sent its vector by now.
+    // A peer that sends no changes answers no ack request, but has sent its vector by now.
     if (!session.receives) this.answered(peer, this.#lookedAt)
     const isOverdue = sender.isServed && !this.#isHindered && this.#unacknowledged(peer, this.#lookedMoves).length > 0
     this.#lookedAt = heartbeat.sentAt
     this.#lookedMoves = log.moves
-    if (isOverdue && !sender.ackSender.question.isOpen) sender.requestAck()
+    if (isOverdue && !sender.ackSender.ackRequest.isOpen) sender.requestAck()
   }
 
   /** Call when the peer has acknowledged all that it got before the ping `echoedTo`. */
   answered(peer: Peer, echoedTo: number): void {
     const { refusals, sender } = this.session
-    const moves = sender.ackSender.question.takeAnswer(echoedTo)
+    const moves = sender.ackSender.ackRequest.takeAnswer(echoedTo)
     if (moves === null || this.#isHindered) return
     const before = this.#tries
     const again = [...before ?? []].flatMap(([author, tries]) => (tries < triesMax && peer.lagOf(author) > 0 ? [author] : []))
