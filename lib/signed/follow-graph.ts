@@ -2,7 +2,7 @@
  * Implements `followGraph()`: follows and blocks that live in the signed store itself.
  *
  * This file has the public calls, and what outlives a store. reach.ts has the stored names and the walk,
- * graph-signing.ts the rule for dropping, and steering.ts runs both on one store.
+ * graph-signing.ts the rule for dropping, and graph-runner.ts runs both on one store.
  */
 import { GossipError, misuse, wrongOption } from '../base/errors.js'
 import { isCount } from '../base/limits.js'
@@ -16,7 +16,7 @@ import { GraphSigned } from './graph-signed.js'
 import type { GraphSigning } from './graph-signing.js'
 import type { Bounds, Distances } from './reach.js'
 import type { Signed } from './signed.js'
-import { Steering, type FollowWarning } from './steering.js'
+import { GraphRunner, type FollowWarning } from './graph-runner.js'
 
 /** The options of `followGraph`. */
 export type FollowGraphOptions = {
@@ -65,7 +65,7 @@ export class FollowGraph {
   readonly ready: Promise<void>
   private resolveReady = (): void => {}
   /** Null while no store is open. */
-  private steering: Steering | null = null
+  private runner: GraphRunner | null = null
   /** See `forwardTo`. */
   private serving: FollowGraph | null = null
   /** The distances that `shown` was last compared with, and those that listeners have heard of. */
@@ -88,7 +88,7 @@ export class FollowGraph {
    * same Map until it changes, and stays while no store is open.
    */
   get value(): ReadonlyMap<Identity, number> {
-    const distances = this.serving?.value ?? this.steering?.reach.distances ?? this.compared
+    const distances = this.serving?.value ?? this.runner?.reach.distances ?? this.compared
     if (distances !== this.compared && !areEqual(distances, this.shown)) this.shown = distances
     this.compared = distances
     return this.shown
@@ -151,13 +151,13 @@ export class FollowGraph {
 
   /** @internal */
   checkUnused(): void {
-    if (this.steering !== null) throw misuse('the follow graph already serves an open store: call followGraph() for each store')
+    if (this.runner !== null) throw misuse('the follow graph already serves an open store: call followGraph() for each store')
   }
 
   /** @internal */
   attach(core: Core, signing: GraphSigning): void {
     this.relayFrom(null)
-    this.steering = new Steering(core, signing, this.bounds, {
+    this.runner = new GraphRunner(core, signing, this.bounds, {
       change: () => this.tell(core),
       warn: (warning) => core.call(() => this.onWarning(warning)),
       close: () => this.detach(core)
@@ -170,10 +170,10 @@ export class FollowGraph {
    * review of rooms calls their `options` again, and the application may keep what that call made.
    */
   forwardTo(serving: FollowGraph): void {
-    if (this.steering !== null || serving.steering === null) return
+    if (this.runner !== null || serving.runner === null) return
     this.relayFrom(serving)
     this.resolveReady()
-    this.tell(serving.steering.core)
+    this.tell(serving.runner.core)
   }
 
   /** The serving graph holds only the listeners, so that it keeps no graph of an earlier review alive. */
@@ -187,7 +187,7 @@ export class FollowGraph {
 
   private detach(core: Core): void {
     const isChanged = this.value !== this.told
-    this.steering = null
+    this.runner = null
     if (isChanged) this.tell(core)
   }
 
@@ -198,11 +198,11 @@ export class FollowGraph {
     for (const one of [...listeners]) if (listeners.has(one)) core.call(one.listener)
   }
 
-  private get current(): Steering | null {
-    return this.steering ?? this.serving?.steering ?? null
+  private get current(): GraphRunner | null {
+    return this.runner ?? this.serving?.runner ?? null
   }
 
-  private get open(): Steering {
+  private get open(): GraphRunner {
     if (this.current !== null) return this.current
     throw new GossipError(
       'ERR_CLOSED',

@@ -17,7 +17,7 @@
  * 7. An import takes all identities but the blocked, because their lists may stand in later lines.
  * 8. The journal refuses a start with a list of follows, which would drop strays (seal-journal.ts).
  *
- * The price is space: strays count toward the store's limits until `prune` (steering.ts warns).
+ * The price is space: strays count toward the store's limits until `prune` (graph-runner.ts warns).
  * To drop what a peer holds would mean believing that peer, which may lie, or have no journal.
  */
 import { atOnce, type Work } from '../base/slices.js'

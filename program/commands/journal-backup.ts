@@ -9,9 +9,9 @@ import { open } from 'node:fs/promises'
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path'
 import { promisify } from 'node:util'
 import { admissionFileName } from '../../lib/admission/file.js'
-import { createCopy, createCopyFolder } from '../../lib/journal/file/access.js'
+import { createCopy, createCopyFolder } from '../../lib/journal/file/permissions.js'
 import { Folder, makeFolder } from '../../lib/journal/file/folder.js'
-import { retryHeld } from '../../lib/journal/file/held.js'
+import { retryBusy } from '../../lib/journal/file/busy-retry.js'
 import { exits, Failure, messageOf } from '../common/failure.js'
 import { noJournalError } from './journal-store.js'
 
@@ -40,7 +40,7 @@ export async function backUpJournal(folder: string, { to }: { to: string }): Pro
     // A pub's list comes last, so that it admits each group that was copied.
     if (existsSync(join(folder, admissionFileName))) await copyFile(folder, part, admissionFileName)
     await new Folder(part).sync()
-    await retryHeld(() => renameSync(part, to))
+    await retryBusy(() => renameSync(part, to))
     await new Folder(dirname(part)).sync()
   } catch (error) {
     if (existsSync(part)) rmSync(part, { recursive: true, maxRetries: 3 })
@@ -100,13 +100,13 @@ async function updateCopies(from: string, to: string, copied: Map<string, bigint
 
 /** Copies a file up to its present size, so that a fast writer cannot keep the copy from ending. */
 async function copyFile(from: string, to: string, name: string): Promise<void> {
-  const file = await retryHeld(() => open(join(from, name)))
+  const file = await retryBusy(() => open(join(from, name)))
   try {
     const source = await file.stat()
     const content = source.size === 0 ? [] : file.createReadStream({ end: source.size - 1 })
     // The folder may belong to another user by now, so root must not write through an existing name.
     new Folder(to).remove(name)
-    const copy = await retryHeld(() => createCopy(join(to, name), source, source.mode))
+    const copy = await retryBusy(() => createCopy(join(to, name), source, source.mode))
     try {
       for await (const piece of content) await append(copy, piece as Buffer)
       await sync(copy)

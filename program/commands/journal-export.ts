@@ -15,9 +15,9 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { isGossipError } from '../../lib/base/errors.js'
-import { accessOf, createCopy, createLike, type Access } from '../../lib/journal/file/access.js'
+import { accessOf, createCopy, createLike, type Access } from '../../lib/journal/file/permissions.js'
 import { check } from '../../lib/entries/journal.js'
-import { retryHeld } from '../../lib/journal/file/held.js'
+import { retryBusy } from '../../lib/journal/file/busy-retry.js'
 import { Snapshot } from '../../lib/journal/file/snapshot.js'
 import { createStore, type Store } from '../../lib/host/store/store.js'
 import { escapeBeyondAscii } from '../../lib/protocol/wire/ascii.js'
@@ -120,7 +120,7 @@ async function replace(store: Store, path: string, source: Access, onProgress: O
     // The stream syncs the file before it closes it.
     if (!file.closed) await once(file, 'close')
     if (file.errored !== null) throw file.errored
-    await retryHeld(() => renameSync(part, path))
+    await retryBusy(() => renameSync(part, path))
     return exported
   } catch (error) {
     rmSync(part, { force: true })

@@ -6,7 +6,7 @@ import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
 import net from 'node:net'
 import { dirname } from 'node:path'
-import { retryHeldSync } from '../../lib/journal/file/held.js'
+import { retryBusySync } from '../../lib/journal/file/busy-retry.js'
 import { connectionsMax } from '../common/limits.js'
 import { makeFolder, statOf } from '../common/socket-folders.js'
 import { addressOf, createPipe, expectPassword, hasHost, readPipe, textOf } from '../common/socket-pipe.js'
@@ -84,6 +84,6 @@ export class HostPipe {
   }
 
   #removeFile(): void {
-    retryHeldSync(() => rmSync(this.path, { force: true }))
+    retryBusySync(() => rmSync(this.path, { force: true }))
   }
 }

@@ -54,7 +54,7 @@ export const areas = {
   },
   records: { sources: ['lib/records/'], tests: ['test/records/'] },
   graph: {
-    sources: ['lib/signed/follow-graph.ts', 'lib/signed/graph-', 'lib/signed/reach.ts', 'lib/signed/steering.ts'],
+    sources: ['lib/signed/follow-graph.ts', 'lib/signed/graph-', 'lib/signed/reach.ts'],
     tests: ['test/signed/graph/']
   }
 }

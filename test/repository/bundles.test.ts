@@ -22,7 +22,7 @@ const features = {
   postgres: /^lib\/postgres\//,
   records: /^lib\/records\//,
   signed: /^lib\/(signed\/|protocol\/signed\/summaries)/,
-  graph: /^lib\/signed\/(follow-graph|graph-|reach|steering)/,
+  graph: /^lib\/signed\/(follow-graph|graph-|reach)/,
   server: /^lib\/(client\/server|rooms\/clients|journal\/file)\//
 }
 

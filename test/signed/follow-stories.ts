@@ -1,6 +1,6 @@
 /**
  * Stories about follows, which throw if a promise is broken. Some take their hosts, so that a
- * released version can play them. They end before the check could repair anything.
+ * released version can play them. They end before the digest comparison could repair anything.
  */
 import { deepEqual, equal, ok } from 'node:assert'
 import { createHash } from 'node:crypto'

@@ -111,7 +111,7 @@ export function link(a: Store, b: Store): () => void {
   return () => left.source(true, () => {})
 }
 
-/** Connects two hosts for some time. A minute is enough for the check. */
+/** Connects two hosts for some time. A minute is enough for the digest comparison. */
 export function meet(clock: Clock, a: Store, b: Store, ms = 500): void {
   const cut = link(a, b)
   clock.run(ms)

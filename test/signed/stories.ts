@@ -15,7 +15,7 @@ import type { Host, Sealed } from './hosts.js'
 const evil = `${eve.id}/e~1`
 const nobody = { follow: [], unfollow: [], all: false }
 
-/** With these limits, the check needs about a second. */
+/** With these limits, the digest comparison needs about a second. */
 const quick = { limits: { pingMs: 100, askMs: 100 } }
 
 const authorOf = (host: Host): string => host.replica.own.id
@@ -432,7 +432,7 @@ export const stories = {
     same([a.statistics().differences, b.statistics().differences], [0, 0])
   },
 
-  'sends an identity without the check when the peer follows it again'(clock = new Clock()): void {
+  'sends an identity without the digest comparison when the peer follows it again'(clock = new Clock()): void {
     const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
     a.counter('x').increment()
     link(a, b)

@@ -17,7 +17,7 @@ for (const [name, story] of Object.entries(summaryStories)) {
   })
 }
 
-/** The frames of both hosts, until the check has compared all authors. */
+/** The frames of both hosts, until the digest comparison has compared all authors. */
 function openingOf(clock: Clock, hosts: [Host, Host]): Frame[] {
   const frames = tapped(...hosts)
   clock.run(20_000)

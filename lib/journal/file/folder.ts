@@ -26,10 +26,10 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { accessOf, createLike, handOverFolder, makeLike, type Access } from './access.js'
+import { accessOf, createLike, handOverFolder, makeLike, type Access } from './permissions.js'
 import { FileReplaced, type Disk, type DiskFile, type DiskReader } from './disk.js'
-import { retryHeldSync } from './held.js'
-import { birthOf, type Times } from './identity.js'
+import { retryBusySync } from './busy-retry.js'
+import { birthOf, type Times } from './copy-detection.js'
 
 const [dataSync, fullSync] = [promisify(fdatasync), promisify(fsync)]
 
@@ -100,7 +100,7 @@ export class Folder implements Disk {
 
   reader(name: string): DiskReader | null {
     try {
-      const file = retryHeldSync(() => openSync(this.in(name), 'r'))
+      const file = retryBusySync(() => openSync(this.in(name), 'r'))
       const { size } = fstatSync(file)
       return { size, read: (into, at) => readSync(file, into, 0, into.length, at), close: () => closeSync(file) }
     } catch (error) {
@@ -115,7 +115,7 @@ export class Folder implements Disk {
     // If that file was deleted, this process still knows its owner and mode.
     const model = like === undefined ? undefined : accessOf(this.in(like)) ?? this.files.get(like)?.access
     const create = (model === undefined ? this.createFirst : undefined) ?? ((path) => createLike(path, model))
-    const fd = retryHeldSync(() => (fresh ? create(this.in(name)) : openSync(this.in(name), 'r+')))
+    const fd = retryBusySync(() => (fresh ? create(this.in(name)) : openSync(this.in(name), 'r+')))
     try {
       // A new file is unchanged, so its birth time is right even if it is really the change time.
       const birth = birthOf(fstatSync(fd, { bigint: true }), () => (fresh ? null : this.times()))
@@ -170,7 +170,7 @@ export class Folder implements Disk {
   remove(name: string): void {
     // The file is usually missing, and `rmSync` would then build two errors.
     if (lstatSync(this.in(name), { throwIfNoEntry: false }) === undefined) return
-    retryHeldSync(() => rmSync(this.in(name), { force: true }))
+    retryBusySync(() => rmSync(this.in(name), { force: true }))
   }
 
   async sync(): Promise<void> {
@@ -238,7 +238,7 @@ class FolderFile implements DiskFile {
     const { handle } = this
     if (typeof handle === 'number') return handle
     if (handle === null) throw new Error('the file is already closed')
-    const fd = retryHeldSync(() => reopen(handle.path, 'r+'))
+    const fd = retryBusySync(() => reopen(handle.path, 'r+'))
     if (stateOf(fd) === handle.state) return (this.handle = fd)
     closeSync(fd)
     throw new FileReplaced(`${handle.path} was replaced by another program`)

@@ -28,8 +28,8 @@ import { devNull } from 'node:os'
 import { join } from 'node:path'
 import { GossipError } from '../../base/errors.js'
 import { realTime } from '../../base/time.js'
-import { adopt } from './access.js'
-import { isHeld, retryHeldSync } from './held.js'
+import { adopt } from './permissions.js'
+import { isBusy, retryBusySync } from './busy-retry.js'
 import { isAlive, isRenewed, nameOwner, ownerOf } from './owner.js'
 
 /** These two are not options: all processes that share a folder must agree on them. */
@@ -86,7 +86,7 @@ export class Lock {
       } catch (error) {
         // On Windows, a removed lock keeps its name until its last reader has closed it.
         tries += 1
-        if (!isHeld(error) || tries === triesMax) throw error
+        if (!isBusy(error) || tries === triesMax) throw error
         yield pause()
         continue
       }
@@ -237,7 +237,7 @@ export function holderOf(folder: string): number | null {
 /** Returns the text of a lock, or null if the file does not exist. */
 function read(path: string): string | null {
   try {
-    return retryHeldSync(() => readFileSync(path, 'utf8'))
+    return retryBusySync(() => readFileSync(path, 'utf8'))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
     throw error
@@ -254,7 +254,7 @@ type Found = { text: string; writtenAt: number | null; ageMs: number }
  */
 function writtenAt(path: string): number | null {
   try {
-    const file = retryHeldSync(() => openSync(path, 'r'))
+    const file = retryBusySync(() => openSync(path, 'r'))
     try {
       return fstatSync(file).mtimeMs
     } finally {
@@ -324,7 +324,7 @@ function fillReserve(path: string, own: string, text: string): boolean {
 }
 
 function remove(path: string): void {
-  retryHeldSync(() => rmSync(path, { force: true }))
+  retryBusySync(() => rmSync(path, { force: true }))
 }
 
 /** Links the file `own` as the lock. Returns false if a lock exists. */
@@ -361,7 +361,7 @@ function* waitForRenewal(path: string, found: Found, pause: () => number): Gener
 function removeStale(path: string, holder: string): void {
   const aside = `${path}.old.${Math.random().toString(36).slice(2)}`
   try {
-    retryHeldSync(() => renameSync(path, aside))
+    retryBusySync(() => renameSync(path, aside))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return
     throw error

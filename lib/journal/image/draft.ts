@@ -1,5 +1,5 @@
 /**
- * Writes one image in the background, from the still that was taken for it.
+ * Writes one image in the background, from the state copy that was taken for it.
  */
 import { sliceSteps } from '../../base/slices.js'
 import { unforeseenKey } from '../../host/core/random-ids.js'
@@ -10,12 +10,12 @@ import type { Kinds } from './bodies.js'
 import { Encoder } from './encode.js'
 import { imageName, ImageWriter, newKey, partName, type Tie } from './image-file.js'
 import type { Emit, Piece } from './pieces.js'
-import type { Still } from './still.js'
+import type { StateCopy } from './state-copy.js'
 
 export type DraftOptions = {
   kinds: Kinds
   fingerprint: Pick<Tie, 'build' | 'options'>
-  takeStill(): Still
+  copyState(): StateCopy
   /** Called at each pause. A reason ends the work. */
   whyShort(): string | null
   /** Gets the tie of an image that is in place, or the reason why none was written. */
@@ -47,13 +47,16 @@ export class Draft implements ImageDraft {
   /** Null until `write` is called. It never rejects. */
   writing: Promise<void> | null = null
   readonly #file: ImageWriter
-  readonly #still: Still
+  readonly #copy: StateCopy
 
-  /** Call `write` or `drop` afterwards. The file comes before the still, so that it shows a crash in either (crashes.ts). */
+  /**
+   * Call `write` or `drop` afterwards. The file comes before the state copy, so that it shows a
+   * crash in either (crashes.ts).
+   */
   constructor(private readonly disk: Disk, private readonly options: DraftOptions) {
     this.#file = new ImageWriter(disk, this.key)
     try {
-      this.#still = options.takeStill()
+      this.#copy = options.copyState()
     } catch (error) {
       this.drop()
       throw error
@@ -118,7 +121,7 @@ export class Draft implements ImageDraft {
       this.#checkCurrent()
     }
     let steps = 0
-    for (const cost of new Encoder(this.options.kinds, this.#still, unforeseenKey(), emit).run()) {
+    for (const cost of new Encoder(this.options.kinds, this.#copy, unforeseenKey(), emit).run()) {
       steps += cost
       if (steps < sliceSteps) continue
       steps = 0
@@ -128,7 +131,7 @@ export class Draft implements ImageDraft {
     await flush()
   }
 
-  /** The app may need more meanwhile, and the still keeps each value that is overwritten. */
+  /** The app may need more meanwhile, and the state copy keeps each value that is overwritten. */
   #checkMemory(): void {
     const reason = this.options.whyShort()
     if (reason !== null) throw new Error(reason)

@@ -3,7 +3,7 @@
  *
  * The result is what `Names` would hold after it was given the same cells. A real table would need as
  * much memory as the host's own, so this one keeps a few numbers for each name, outside the heap,
- * and leaves the texts in the still. test/journal/image/twins.test.ts compares the results.
+ * and leaves the texts in the state copy. test/journal/image/twins.test.ts compares the results.
  */
 import { hashOf, type HashKey } from '../../base/siphash.js'
 import type { Work } from '../../base/slices.js'
@@ -18,7 +18,7 @@ import { blockSteps, charsPerStep, columnOf, dense, type Emit, type SummaryPiece
 
 type Summary = Pick<SummaryPiece, 'groups' | 'hashKey' | 'segments' | 'hasServerName'>
 
-/** A *row* is one of the image, and an *old row* one of the still. */
+/** A *row* is one of the image, and an *old row* one of the state copy. */
 export class NameEncoder {
   size = 0
   /** By old row: the row plus one. 0 means that the name is not in the image. */

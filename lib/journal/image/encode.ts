@@ -1,5 +1,5 @@
 /**
- * Turns a still into the pieces of an image, as work that can be paused.
+ * Turns a state copy into the pieces of an image, as work that can be paused.
  *
  * It numbers the cells anew, in order of arrival, and emits each block of them when it is full. So the
  * columns are what a start would build from a compacted journal, and hold nothing of removed names or
@@ -22,7 +22,7 @@ import { BodyEncoder, commonKinds, type Kinds } from './bodies.js'
 import { encodeKeys, type Contents } from './encode-keys.js'
 import { NameEncoder } from './encode-names.js'
 import { blockSteps, charsPerStep, columnOf, dense, type CellsPiece, type Emit, type KeyValue } from './pieces.js'
-import { sealItemsOf, type Still, type StillExpiries, type StillWrites } from './still.js'
+import { sealItemsOf, type StateCopy, type CopiedExpiries, type CopiedWrites } from './state-copy.js'
 
 /** The costs in the steps of base/slices.ts. They include encrypting the piece. */
 const [cellSteps, entrySteps] = [2, 3]
@@ -35,7 +35,7 @@ export class Encoder {
   /** By a name's row in the image: whether it has an expiry. */
   readonly #hasExpiry: Uint8Array
   readonly #arrivals: RankIndex<Change>
-  /** By a cell's row in the image: its row in the still. It overwrites the part of `still.rows` that was read. */
+  /** By a cell's row in the image: its row in the state copy. It overwrites the part of `copy.rows` that was read. */
   readonly #oldRows: Int32Array
   readonly #contents: ContentSource
   readonly #bodies: BodyEncoder
@@ -50,12 +50,12 @@ export class Encoder {
   #steps = 0
 
   /** @param hashKey must be random, and unknown to peers */
-  constructor(private readonly kinds: Kinds, private readonly still: Still, hashKey: HashKey, private readonly emit: Emit) {
-    const { seals } = still
-    this.#names = new NameEncoder(still.names, still.rows.length, hashKey)
+  constructor(private readonly kinds: Kinds, private readonly copy: StateCopy, hashKey: HashKey, private readonly emit: Emit) {
+    const { seals } = copy
+    this.#names = new NameEncoder(copy.names, copy.rows.length, hashKey)
     this.#arrivals = this.#newIndex(null)
-    this.#oldRows = still.rows
-    this.#hasExpiry = new Uint8Array(still.rows.length)
+    this.#oldRows = copy.rows
+    this.#hasExpiry = new Uint8Array(copy.rows.length)
     this.#bodies = new BodyEncoder(emit)
     this.#contents = {
       kind: (name) => kinds.kind(name),
@@ -64,26 +64,26 @@ export class Encoder {
   }
 
   *run(): Work {
-    const { still } = this
-    yield* this.#forEach(still.entries, (entry) => this.#addEntry(entry))
-    for (const writes of still.unconfirmed) yield* this.#forEach(byCell(writes.earlier), (some) => this.#addEarlier(some, writes))
-    yield* this.#forEach(still.rows, (row) => this.#addCell(still.names.cells.at(row)))
+    const { copy } = this
+    yield* this.#forEach(copy.entries, (entry) => this.#addEntry(entry))
+    for (const writes of copy.unconfirmed) yield* this.#forEach(byCell(writes.earlier), (some) => this.#addEarlier(some, writes))
+    yield* this.#forEach(copy.rows, (row) => this.#addCell(copy.names.cells.at(row)))
     if (this.#cells.length > 0) this.#emitCells()
-    for (const expiries of still.expiries) yield* this.#forEach(expiries.rows.keys(), (i) => this.#addExpiry(expiries, i))
-    yield* this.#forEach(still.seals?.fields ?? [], ([number, field]) => this.#addEntry([sealKey(number), JSON.stringify(field)]))
+    for (const expiries of copy.expiries) yield* this.#forEach(expiries.rows.keys(), (i) => this.#addExpiry(expiries, i))
+    yield* this.#forEach(copy.seals?.fields ?? [], ([number, field]) => this.#addEntry([sealKey(number), JSON.stringify(field)]))
     yield* this.#emitRanks(null, this.#arrivals)
     for (const { index, series } of this.#authors.values()) yield* this.#emitRanks(index, series)
     const contents: Contents = { cellAt: (row) => this.#cellAt(row), hasExpiry: (row) => this.#hasExpiry[row] === 1 }
-    for (const scope of still.scopes) yield* encodeKeys(this.#names, contents, scope, this.emit)
+    for (const scope of copy.scopes) yield* encodeKeys(this.#names, contents, scope, this.emit)
     const ofNames = yield* this.#names.finish(this.emit)
     this.emit({
       type: 'summary',
       authors: [...this.#authors].map(([{ id }, { ordinaryBytes }]) => ({ id, ordinaryBytes })),
       ...ofNames,
-      end: still.end,
+      end: copy.end,
       stampMax: this.#bodies.stampMax,
-      isScrubDue: still.isScrubDue,
-      isTidy: still.isTidy
+      isScrubDue: copy.isScrubDue,
+      isTidy: copy.isTidy
     })
   }
 
@@ -110,7 +110,7 @@ export class Encoder {
   }
 
   /** Adds the earlier contents of one cell. They are of this host's identity, so they have no seals. */
-  #addEarlier(earlier: readonly Change[], { isOwn, since, publishedTo }: StillWrites): void {
+  #addEarlier(earlier: readonly Change[], { isOwn, since, publishedTo }: CopiedWrites): void {
     const writes = { isOwn, since, publishedTo, earlierOf: () => earlier }
     for (const was of earlier) {
       const content = contentOf({ kind: this.#contents.kind, signing: null }, was)
@@ -137,7 +137,7 @@ export class Encoder {
 
   /** The cell in a row of the image. */
   #cellAt(row: number): Change {
-    return this.still.names.cells.at(this.#oldRows[row] as number)
+    return this.copy.names.cells.at(this.#oldRows[row] as number)
   }
 
   /** An author's first cell is not ordinary, because a signed store begins the identity's share with it. */
@@ -150,7 +150,7 @@ export class Encoder {
     if (isOrdinary) sum.ordinaryBytes += weightOf(kind, { name, part, body })
     else this.#uncounted.push(offsetOf(row))
     // In a signed store, every lasting cell has the expiry "never", and its name has none.
-    const isLasting = this.still.seals === null ? expire === null : momentOf(expire) === Infinity
+    const isLasting = this.copy.seals === null ? expire === null : momentOf(expire) === Infinity
     if (!isOrdinary || !isLasting) this.#special.push(offsetOf(row))
   }
 
@@ -162,11 +162,11 @@ export class Encoder {
   private isOrdinary(kind: Kind, body: unknown): boolean {
     if (!commonKinds.includes(kind.kind) || kind instanceof UnknownKind) return false
     if ((kind.mentions?.(body).size ?? 0) > 0) return false
-    return this.still.seals === null || !isRemoval(kind, body)
+    return this.copy.seals === null || !isRemoval(kind, body)
   }
 
   #addSeal({ row }: Change): void {
-    const { seals } = this.still
+    const { seals } = this.copy
     if (seals === null) return
     this.#seals ??= { numbers: [], places: [] }
     this.#seals.numbers.push(seals.numbers[row] || undefined)
@@ -174,9 +174,9 @@ export class Encoder {
   }
 
   /** The cells of most names say all about their expiry. The others need their entry. */
-  #addExpiry({ rows, expires, areEnded }: StillExpiries, i: number): void {
+  #addExpiry({ rows, expires, areEnded }: CopiedExpiries, i: number): void {
     const [expire = null, isEnded = false] = [expires[i], areEnded[i]]
-    const { kind, text, row: oldRow } = this.still.names.at(rows[i] as number)
+    const { kind, text, row: oldRow } = this.copy.names.at(rows[i] as number)
     const row = this.#names.rowOf(oldRow)
     const isImplied = row !== noRow && this.#names.twinOf(row) === noRow && !isEnded && expire !== null &&
       this.#latestExpireOf(row) === expire
@@ -232,7 +232,7 @@ export class Encoder {
 
   #newIndex(author: Author | null): RankIndex<Change> {
     // An index that only grows reads no cell.
-    return new RankIndex<Change>(this.still.names.cells, author, () => {})
+    return new RankIndex<Change>(this.copy.names.cells, author, () => {})
   }
 }
 

@@ -34,7 +34,7 @@ import { loadImage } from './load.js'
 import { memoryAdvice, whyShort, type Memory } from './memory.js'
 import type { Extent, Schedule } from './schedule.js'
 import type { Shortcuts } from './shortcuts.js'
-import { stillOf } from './still.js'
+import { copyState } from './state-copy.js'
 
 /** The free space is checked again after so many bytes were appended. */
 const spaceCheckBytes = 1 << 18
@@ -188,7 +188,7 @@ export class ImageKeeper implements Images {
       this.#draft = new Draft(this.disk, {
         kinds: replica,
         fingerprint,
-        takeStill: () => stillOf(replica, writer, this.#scopes),
+        copyState: () => copyState(replica, writer, this.#scopes),
         whyShort: () => this.#whyShort(null),
         onEnd: (outcome) => this.#endDraft(outcome)
       })

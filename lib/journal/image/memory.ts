@@ -16,7 +16,10 @@ const mb = 2 ** 20
 /** V8 gives up when collections leave its heap over four fifths full. A container needs room for the app's own peaks. */
 const [heapShareMax, containerShareMax] = [0.8, 0.9]
 
-/** For each entry: the still's five columns of 8 bytes and a name's two; and the encoder's columns outside the heap. */
+/**
+ * For each entry: the state copy's five columns of 8 bytes and a name's two; and the encoder's
+ * columns outside the heap.
+ */
 const [heapBytesPerEntry, otherBytesPerEntry] = [56, 32]
 
 /** Frames that were written wait for the garbage collector, up to this size. */

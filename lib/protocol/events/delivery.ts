@@ -8,7 +8,7 @@
  * The wait ends with a *claim*: a peer's report that it has sent all it holds. If the claim covers
  * the missing seqs and events are still missing, that peer has dropped those events. Every other
  * peer is then asked for them, once. Events that may be in transit get some time first
- * (stragglers.ts).
+ * (reorder-wait.ts).
  *
  * An event is lost if no peer has it, if it arrives after its expiry, or if it leaves the log
  * before delivery.
@@ -21,7 +21,7 @@ import type { Seq } from '../log/seq-set.js'
 import type { Peer } from '../sync/peer.js'
 import type { Session } from '../sync/session.js'
 import { askPeers } from './gap-requests.js'
-import type { Stragglers } from './stragglers.js'
+import type { ReorderWait } from './reorder-wait.js'
 import { Readers, type DeliveryOptions, type TopicReader } from './topic-readers.js'
 import { noEvent, progressFrom, type Progress, type Topic } from './topic.js'
 
@@ -29,7 +29,7 @@ import { noEvent, progressFrom, type Progress, type Topic } from './topic.js'
 type DeliveryHost = {
   readonly metAt: number | null
   readonly deliveries: LazyMap<Topic, Delivery>
-  readonly stragglers: Stragglers
+  readonly reorderWait: ReorderWait
   trimSoon(): void
 }
 
@@ -152,7 +152,7 @@ export class Delivery {
     const progress = this.progressOf(author)
     const next = this.next(author, progress)
     if (next === null) return true
-    if (this.host.stragglers.precede(next) || this.isAsking(progress, next, null)) return false
+    if (this.host.reorderWait.precede(next) || this.isAsking(progress, next, null)) return false
     progress.number ??= this.numberBefore(progress, next)
     this.lose(author, progress, Number(next.part) - 1)
     this.#deliver(author, null)
@@ -336,7 +336,7 @@ export class Delivery {
     if (author.held.holds(from, seq - 1)) return true
     for (const session of this.replica.sessions) {
       const { peer } = session
-      if (peer === null || peer.claimedTo < arrival || this.host.stragglers.doubts(author, session)) continue
+      if (peer === null || peer.claimedTo < arrival || this.host.reorderWait.doubts(author, session)) continue
       if (peer.held(author)?.holds(from, seq - 1) === true) return true
     }
     return false
@@ -373,7 +373,7 @@ export class Delivery {
     if (seq <= progress.askedTo) return progress.unanswered > 0
     progress.askedTo = seq
     const others = [...this.replica.sessions].filter((session) => session !== by)
-    const waitMs = this.host.stragglers.answerMsFor(event, this.replica.clock())
+    const waitMs = this.host.reorderWait.answerMsFor(event, this.replica.clock())
     progress.unanswered += askPeers(others, { author, after: progress.seq, before: seq, waitMs }, () => {
       progress.unanswered -= 1
       if (progress.unanswered === 0 && this.topic.progress.get(author.id) === progress) this.#deliver(author, null)

@@ -24,7 +24,7 @@ import type { Replica } from '../replica/replica.js'
 import type { Peer } from '../sync/peer.js'
 import type { Session } from '../sync/session.js'
 import type { Delivery } from './delivery.js'
-import { Stragglers } from './stragglers.js'
+import { ReorderWait } from './reorder-wait.js'
 import { Topic, topicIn } from './topic.js'
 
 /** Overhead of an event in addition to its body. It counts against `bufferBytesMax`. */
@@ -39,7 +39,7 @@ export class EventBuffer {
   private readonly unread = new Topic(this.replica, null, this.topics)
   /** The delivery of each topic that has readers. */
   readonly deliveries = new LazyMap<Topic, Delivery>()
-  readonly stragglers = new Stragglers(() => this.claimed(null))
+  readonly reorderWait = new ReorderWait(() => this.claimed(null))
   /**
    * Whether this host is writing its events again for a new life (see `beginAnew`). Readers have
    * already received them, so they are not delivered again.
@@ -129,11 +129,11 @@ export class EventBuffer {
     topic.add(event)
     topic.unsent.count += 1
     this.bytes += this.#bytesOf(event)
-    if (from !== null) this.stragglers.take(event, before, topic, from)
+    if (from !== null) this.reorderWait.take(event, before, topic, from)
     if (before !== undefined && before.seq < event.seq && before.arrival <= topic.from) this.evict(topic, before)
     if (!this.#isRewriting) this.deliveries.get(topic)?.take(event, from)
     // Events pile up during the wait. It ends at half of `bufferBytesMax`, before any is lost.
-    if (this.#isFull(this.bytes)) this.stragglers.end()
+    if (this.#isFull(this.bytes)) this.reorderWait.end()
     // The wait for answers ends at four fifths.
     if (this.#isFull(this.bytes / 4)) { for (const { gapRequests } of this.replica.sessions) gapRequests?.giveUp() }
     if (topic.counted > topic.max || this.#isFull()) {
@@ -197,7 +197,7 @@ export class EventBuffer {
 
   /** Call when an author leaves the log. */
   forget(author: Author): void {
-    this.stragglers.forget(author)
+    this.reorderWait.forget(author)
     for (const topic of this.topics) topic.forget(author)
     for (const delivery of this.deliveries.values()) delivery.forget(author)
   }
@@ -208,7 +208,7 @@ export class EventBuffer {
    */
   dropSent(ended?: Session): void {
     // Only sessions tell the time.
-    if (this.replica.sessions.size === 0) this.stragglers.end()
+    if (this.replica.sessions.size === 0) this.reorderWait.end()
     this.#servedToGone = Math.max(this.#servedToGone, ended?.sender.backlog.servedTo ?? 0)
     this.#servedToAll = this.#heldFromAll = null
     this.trimSoon()

@@ -75,7 +75,7 @@ export class CellExpiry {
 
   /**
    * The clock may be ahead, and the journal may have the only copy of this identity's cells. Those of
-   * other identities come back from peers (check.ts).
+   * other identities come back from peers (digest-comparison.ts).
    */
   #dropExpired(cells: readonly Change[]): void {
     const { replica, replica: { signing, writer } } = this

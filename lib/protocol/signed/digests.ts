@@ -1,5 +1,5 @@
 /**
- * Computes and caches the digest of each author, for the check (check.ts).
+ * Computes and caches the digest of each author, for digest-comparison.ts.
  *
  * A digest is the hash of the hashes of an author's cells, by seq and then by hash. It leaves out
  * events, because hosts drop those at different times.

@@ -1,7 +1,7 @@
 /**
  * Spares a session the long messages that both ends would send alike.
  *
- * A signed session begins with three lists: follows, the version vector and the check's digests. Each
+ * A signed session begins with three lists: follows, the version vector and the comparison's digests. Each
  * end first sends only a *summary* of such a list, which is its hash. If both summaries are equal, an
  * end takes its own list as if the peer had sent it. Otherwise both send their lists. So a summary
  * lets a peer say nothing that it could not say without one.

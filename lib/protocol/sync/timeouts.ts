@@ -12,14 +12,14 @@ function hasTimeouts({ heartbeat, isReadOpen }: Session): boolean {
 
 export function deadlineOf(session: Session): number {
   const { gapRequests, heartbeat, replica: { eventBuffer } } = session
-  const waitsEndAt = Math.min(eventBuffer?.stragglers.endsAt ?? Infinity, gapRequests?.deadlineAt ?? Infinity)
+  const waitsEndAt = Math.min(eventBuffer?.reorderWait.endsAt ?? Infinity, gapRequests?.deadlineAt ?? Infinity)
   return Math.min(hasTimeouts(session) ? heartbeat.deadlineAt : Infinity, waitsEndAt)
 }
 
 /** Ends the waits for missing events that are due. Then ends the session, or marks its peer silent or stalled. */
 export function checkTimeouts(session: Session, now: number): void {
   const { heartbeat, sender } = session
-  session.replica.eventBuffer?.stragglers.tick(now)
+  session.replica.eventBuffer?.reorderWait.tick(now)
   session.gapRequests?.tick(now)
   if (!hasTimeouts(session)) return
   const hasChanged = heartbeat.checkTimeouts(now, session.serving && (!session.sends || sender.backlog.drained))

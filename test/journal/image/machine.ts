@@ -96,7 +96,7 @@ export class Machine {
     return promise
   }
 
-  /** Calls `act` in each later image, after the still was taken and before it is encoded. */
+  /** Calls `act` in each later image, after the state copy was taken and before it is encoded. */
   duringImage(act: () => void): void {
     const { disk } = this
     const open = disk.open.bind(disk)

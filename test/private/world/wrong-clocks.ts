@@ -74,7 +74,7 @@ class ClockHistory {
     for (const device of devices) world.connect(device, server)
     await world.run(20 * second)
     const valuesOf = (name: string): unknown[] => [...new Set(stores.map((store) => store.register(name).value))]
-    if (valuesOf(this.#timedName).some((value) => value !== this.#lastTimed)) this.faults.push('a far stamp has spread')
+    if (valuesOf(this.#timedName).some((value) => value !== this.#lastTimed)) this.faults.push('a far-future stamp has spread')
     for (const { name, rooms } of devices) if (rooms.pending().length > 0) this.faults.push(`${name} is not in sync`)
     for (const name of this.#names) {
       if (valuesOf(name).length > 1) this.faults.push(`devices differ in ${name}`)

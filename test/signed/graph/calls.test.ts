@@ -95,7 +95,7 @@ test('reports the error of a subscriber, and lets another one write', async (t) 
   await store.close()
 })
 
-test('steers a room that nobody opens, also after a review and a restart', async (t) => {
+test('runs the graph of a room that nobody opens, also after a review and a restart', async (t) => {
   const [phone, laptop, journal] = [followGraph(), followGraph(), scratchFolder()]
   const pub = await createRooms({
     host: 'pub',

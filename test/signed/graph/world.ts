@@ -162,7 +162,7 @@ export class World {
     }
   }
 
-  /** Connects two devices for some time. The default is too short for the check to repair anything. */
+  /** Connects two devices for some time. The default is too short for the digest comparison to repair anything. */
   meet(a: Device, b: Device, { ms = 1_000, ...options }: LinkOptions & { ms?: number } = {}): void {
     const cut = this.link(a, b, options)
     this.clock.run(ms)

@@ -88,12 +88,12 @@ export const partsMutations: readonly Mutation[] = [
   {
     name: 'the signed check begins before the catch-up has arrived',
     story: story('sends no digests when a new change takes a while to arrive'),
-    patches: [replace('whether the check waits for the catch-up', () => () => false)]
+    patches: [replace('whether the digest comparison waits for the catch-up', () => () => false)]
   },
   {
     name: 'a peer that never claims puts the signed check off forever',
     story: story('finds two changes under one seq when the peer never claims'),
-    patches: [replace('whether the check waits for the catch-up', (real) =>
+    patches: [replace('whether the digest comparison waits for the catch-up', (real) =>
       function() {
         return real.call(this, 0)
       })]

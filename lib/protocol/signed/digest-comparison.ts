@@ -71,7 +71,7 @@ type Compared = {
   waitMs: number
 }
 
-export class Check {
+export class DigestComparison {
   readonly #compared = new WeakMap<Author, Compared>()
   /** The authors that the next round looks at; null before the first, which looks at all. */
   #watched: Set<Author> | null = null
@@ -160,7 +160,7 @@ export class Check {
   /**
    * Whether the first round waits for the peer's catch-up. An author whose changes arrive between
    * two rounds is not quiet at this end only, so the summaries would differ, and all digests be
-   * sent. A peer that never claims cannot put the check off for longer than `timeoutMs`.
+   * sent. A peer that never claims cannot put the comparison off for longer than `timeoutMs`.
    */
   private awaitsCatchUp(waitedMs: number): boolean {
     const { receives, peer, replica: { limits } } = this.session

@@ -29,7 +29,7 @@ export type FollowWarning = {
   message: string
 }
 
-export type SteeringListener = { change(): void; warn(warning: FollowWarning): void; close(): void }
+export type GraphRunnerListener = { change(): void; warn(warning: FollowWarning): void; close(): void }
 
 /** A walk waits this long for further changes of peers. */
 const pauseMsMin = 50
@@ -43,7 +43,7 @@ const applySteps = 2
 /** A store that goes on refusing changes repeats its warning after this time. */
 const warnMs = 3_600_000
 
-export class Steering {
+export class GraphRunner {
   readonly #slicer: Slicer
   /** Rises at each change of a list that the reach may depend on. */
   #version = 0
@@ -65,7 +65,7 @@ export class Steering {
     readonly core: Core,
     private readonly signing: GraphSigning,
     private readonly bounds: Bounds,
-    private readonly listener: SteeringListener
+    private readonly listener: GraphRunnerListener
   ) {
     this.#slicer = slicerIn(core.time)
     this.#found = { reach: signing.takeLoaded(), version: 0 }

@@ -28,7 +28,7 @@ const answerMsMin = 2_000
 /** Events are missing between the seqs `after` and `before`. `claims` has each peer's latest. */
 type Wait = { after: Seq; before: Seq; claims: Map<Session, () => void> }
 
-export class Stragglers {
+export class ReorderWait {
   /** When the wait ends, on the sessions' clock; `Infinity` if there is none. */
   endsAt = Infinity
   #endsAtMax = Infinity

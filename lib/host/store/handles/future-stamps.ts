@@ -13,7 +13,7 @@ import { LaterWrites } from './later-writes.js'
 /** The pause between two alarms. */
 const quietMs = 3_600_000
 
-export class FarStamps implements StampWatcher {
+export class FutureStamps implements StampWatcher {
   readonly #laterWrites: LaterWrites
   #quietUntil = -Infinity
 

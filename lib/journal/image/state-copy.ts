@@ -1,8 +1,7 @@
 /**
  * Copies all that an image needs of a host in one turn, so that the image can be encoded in many.
  *
- * The copy is called a *still*. It copies columns, and shares what never changes: bodies, texts,
- * authors' ids and signatures.
+ * It copies columns, and shares what never changes: bodies, texts, authors' ids and signatures.
  */
 import type { UnconfirmedWrites } from '../../protocol/lives/unconfirmed-writes.js'
 import type { Change } from '../../protocol/log/change.js'
@@ -21,25 +20,25 @@ import type { Scope } from './encode-keys.js'
 import type { KeyValue } from './pieces.js'
 
 /** The seals that the journal stores. The columns are by row, and the number 0 means none. */
-export type StillSeals = { numbers: Float64Array; places: Uint8Array; fields: Map<number, SealField | null> }
+export type CopiedSeals = { numbers: Float64Array; places: Uint8Array; fields: Map<number, SealField | null> }
 
 /** What the journal stores of the expiries in one block of names, as columns. */
-export type StillExpiries = { rows: number[]; expires: Expire[]; areEnded: boolean[] }
+export type CopiedExpiries = { rows: number[]; expires: Expire[]; areEnded: boolean[] }
 
 /** The earlier contents of one life's unconfirmed cells. Those of one cell are neighbours in `earlier`. */
-export type StillWrites = Pick<UnconfirmedWrites, 'isOwn' | 'since' | 'publishedTo'> & { earlier: Change[] }
+export type CopiedWrites = Pick<UnconfirmedWrites, 'isOwn' | 'since' | 'publishedTo'> & { earlier: Change[] }
 
-export type Still = {
+export type StateCopy = {
   /** Read only the changes in `rows`, and the kinds, texts and twins of names. The copy has nothing else. */
   readonly names: Names
   /** The rows of the live cells, in order of arrival. The encoder overwrites them. */
   readonly rows: Int32Array
   /** The log's latest arrival. */
   readonly end: number
-  readonly expiries: readonly StillExpiries[]
+  readonly expiries: readonly CopiedExpiries[]
   /** Null unless the store is signed. */
-  readonly seals: StillSeals | null
-  readonly unconfirmed: readonly StillWrites[]
+  readonly seals: CopiedSeals | null
+  readonly unconfirmed: readonly CopiedWrites[]
   /** All entries that the other fields do not cover. */
   readonly entries: readonly KeyValue[]
   /** The prefixes that the app has scanned for records. */
@@ -53,7 +52,7 @@ export type Still = {
 const unreadFields: ReadonlySet<string> = new Set<keyof CellBlock>(['free', 'origins', 'nexts'])
 
 /** Call it only when the journal is about to hold exactly the host's present state. */
-export function stillOf(replica: Replica, writer: JournalWriter, scopes: readonly Scope[]): Still {
+export function copyState(replica: Replica, writer: JournalWriter, scopes: readonly Scope[]): StateCopy {
   const { log, own, signing } = replica
   const rows = rowsByArrival(replica)
   return {
@@ -70,12 +69,12 @@ export function stillOf(replica: Replica, writer: JournalWriter, scopes: readonl
   }
 }
 
-/** The further items of a cell's entry, as `SealJournal.itemsOf` returned them at the time of the still. */
-export function sealItemsOf({ numbers, places }: StillSeals, { row }: Change): string[] {
+/** The further items of a cell's entry, as `SealJournal.itemsOf` returned them at the time of the state copy. */
+export function sealItemsOf({ numbers, places }: CopiedSeals, { row }: Change): string[] {
   return numbers[row] === 0 ? [] : [`${numbers[row]}.${places[row]}`]
 }
 
-function copyOfWrites(writes: UnconfirmedWrites): StillWrites {
+function copyOfWrites(writes: UnconfirmedWrites): CopiedWrites {
   const { isOwn, since, publishedTo } = writes
   return { isOwn, since, publishedTo, earlier: [...writes.everyEarlier()] }
 }
@@ -120,8 +119,8 @@ function copyOfCells(block: CellBlock): CellBlock {
   return Object.assign(copy, { frozen: block.frozen instanceof FrozenBlock ? block.frozen.shareWith(copy) : null })
 }
 
-function expiriesOf({ first, expiries }: NameBlock): StillExpiries {
-  const columns: StillExpiries = { rows: [], expires: [], areEnded: [] }
+function expiriesOf({ first, expiries }: NameBlock): CopiedExpiries {
+  const columns: CopiedExpiries = { rows: [], expires: [], areEnded: [] }
   expiries?.forEach((expiry, i) => {
     if (expiry === null) return
     columns.rows.push(first + i)
@@ -131,8 +130,8 @@ function expiriesOf({ first, expiries }: NameBlock): StillExpiries {
   return columns
 }
 
-function sealsOf({ seals, identity }: Signing, rows: Int32Array, rowsMax: number): StillSeals {
-  const copy: StillSeals = { numbers: new Float64Array(rowsMax), places: new Uint8Array(rowsMax), fields: new Map() }
+function sealsOf({ seals, identity }: Signing, rows: Int32Array, rowsMax: number): CopiedSeals {
+  const copy: CopiedSeals = { numbers: new Float64Array(rowsMax), places: new Uint8Array(rowsMax), fields: new Map() }
   for (const row of rows) {
     const seal = seals.at({ row })
     if (seal === undefined) continue
