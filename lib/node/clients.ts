@@ -2,7 +2,7 @@
  * Lets a node serve clients: connects a `ClientServer` with the node's links and events.
  */
 import { ClientServer } from '../client/server/server.js'
-import { passingChannel } from '../protocol/wire/client-messages.js'
+import { forwardingChannel } from '../protocol/wire/client-messages.js'
 import { isGossipError } from '../base/errors.js'
 import type { Store } from '../host/store/store.js'
 import { mismatchOf } from './links/link-refusals.js'
@@ -11,7 +11,7 @@ import type { Platform } from './platform.js'
 
 export function clientServerOf(node: Messenger, store: Store, platform: Platform, random?: () => number): ClientServer {
   const { links } = node
-  const channel = node.channel(passingChannel)
+  const channel = node.channel(forwardingChannel)
   const server = new ClientServer(store, {
     session: (host) => {
       const link = links.dial.link(host)
@@ -31,7 +31,7 @@ export function clientServerOf(node: Messenger, store: Store, platform: Platform
     warn: (message) => platform.warn(message)
   }, random)
   channel.on('message', (host, packet) => {
-    if (node.closing === null) server.passing.receive(host, packet)
+    if (node.closing === null) server.forwarder.receive(host, packet)
   })
   return server
 }

@@ -1,5 +1,5 @@
 /**
- * Stands between a member's session and its stream. It seals what leaves, and opens what arrives.
+ * Stands between a member's session and its stream. It encrypts what leaves, and decrypts what arrives.
  */
 import { GossipError } from '../base/errors.js'
 import type { SessionEncryption } from '../host/stream/session-stream.js'
@@ -11,14 +11,14 @@ import type { Boxes } from './boxes.js'
 import { after, isLater, type Soon } from './cipher.js'
 import { ClockCheck } from './clock-check.js'
 import { EventRing } from './event-ring.js'
-import { Opener } from './opener.js'
+import { Decryptor } from './decryptor.js'
 import type { PubGauge } from './pub-gauge.js'
-import { Sealer } from './sealer.js'
+import { Encryptor } from './encryptor.js'
 
 export class BoxedSession implements SessionEncryption {
   readonly changeSteps = 10
-  readonly #sealer: Sealer
-  readonly #opener: Opener
+  readonly #encryptor: Encryptor
+  readonly #decryptor: Decryptor
   readonly #clocks: ClockCheck
 
   constructor(
@@ -27,20 +27,20 @@ export class BoxedSession implements SessionEncryption {
     private readonly gauge: PubGauge,
     private readonly onMessage: (message: Parsed) => void
   ) {
-    this.#sealer = new Sealer(boxes, session.replica.limits, new EventRing(gauge, session.replica.clock))
-    this.#opener = new Opener(boxes, session.replica.limits)
-    this.#clocks = new ClockCheck(session, gauge, (key) => this.#opener.numbers.idOfKey(key))
+    this.#encryptor = new Encryptor(boxes, session.replica.limits, new EventRing(gauge, session.replica.clock))
+    this.#decryptor = new Decryptor(boxes, session.replica.limits)
+    this.#clocks = new ClockCheck(session, gauge, (key) => this.#decryptor.numbers.idOfKey(key))
   }
 
   send(frame: Frame, done: (frame: Frame | null) => void): void {
-    this.#run(() => this.#sealer.seal(frame), done)
+    this.#run(() => this.#encryptor.encrypt(frame), done)
   }
 
   receive(frame: unknown, done: (messages: Parsed[]) => void): void {
     const { session } = this
     if (session.state !== 'open') return done([])
     this.#run(
-      () => after(this.#opener.open(session.parse(frame)), (messages) => messages.map((message) => this.#take(message))),
+      () => after(this.#decryptor.decrypt(session.parse(frame)), (messages) => messages.map((message) => this.#take(message))),
       (messages) => done(messages ?? [])
     )
   }

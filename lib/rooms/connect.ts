@@ -21,7 +21,7 @@ import type { Network } from './network.js'
 import { checkStreamOptions, type RoomRule } from './options.js'
 import type { Rooms } from './rooms.js'
 import { Contact } from './wire/contact.js'
-import { Goal } from './wire/goal.js'
+import { SyncWait } from './wire/sync-wait.js'
 import type { RoomsStream } from './wire/rooms-stream.js'
 import type { WantingEnd } from './wire/wanting-end.js'
 
@@ -150,7 +150,7 @@ export class RoomsConnection {
       throw new GossipError('ERR_TIMEOUT', cause === null ? problem : `${problem} The reason: ${reasonIn(cause)}`, { cause })
     }
     this.reviewSoon()
-    const isReached = this.goalTest()
+    const isReached = this.syncTest()
     await this.waiters.waitUntil(() => this.reviews > reviews && isReached(), { timeoutMs, onTimeout })
   }
 
@@ -184,14 +184,14 @@ export class RoomsConnection {
   }
 
   /** Returns a test of whether the rooms that are pending now have got in sync. A new stream begins anew. */
-  private goalTest(): () => boolean {
-    let goal: Goal | undefined
+  private syncTest(): () => boolean {
+    let syncWait: SyncWait | undefined
     return () => {
       const { connected, synced } = this.current
       const end = this.redial.link?.stream.link.wanting ?? null
       if (!connected || end === null || this.pending.size === 0) return synced
-      if (goal?.end !== end) goal = new Goal(end, this.pending)
-      return goal.review((name) => this.pending.has(name))
+      if (syncWait?.end !== end) syncWait = new SyncWait(end, this.pending)
+      return syncWait.review((name) => this.pending.has(name))
     }
   }
 
@@ -202,7 +202,7 @@ export class RoomsConnection {
 
   private linkOf(stream: RoomsStream): RoomsLink {
     const { time, limits } = this.rooms
-    const isLost = (): boolean => time.now() >= stream.link.pulse.silentAt
+    const isLost = (): boolean => time.now() >= stream.link.heartbeat.silentAt
     stream.watch(() => this.reviewSoon())
     for (const listener of this.streamListeners) listener(stream)
     const hasAdvanced = (): boolean | null => (stream.isGreeted ? this.advanced.has(stream) : null)
@@ -232,12 +232,12 @@ export class RoomsConnection {
 
   /** Returns the state of a working stream, and plans the next review. */
   private examine(stream: RoomsStream): ConnectionStatus {
-    const { wanting, pulse } = stream.link
+    const { wanting, heartbeat } = stream.link
     const pending = stream.pending()
     if (!this.advanced.has(stream) && this.hasAdvanced(stream, pending)) this.advanced.add(stream)
     this.pending = new Set(pending.map(({ name }) => name))
     this.delayMs = Math.max(reviewMs, pending.length / roomsPerMs)
-    this.alarm(pulse.silentAt)
+    this.alarm(heartbeat.silentAt)
     const state = {
       connected: true,
       synced: stream.isSynced && pending.length === 0,

@@ -36,13 +36,13 @@ export const areas = {
   },
   // When a room is saved, and may close.
   rooms: {
-    sources: ['lib/rooms/loads/writes.ts', 'lib/rooms/port/', 'lib/rooms/wire/goal.ts', 'lib/rooms/wire/last-writes.ts'],
+    sources: ['lib/rooms/loads/writes.ts', 'lib/rooms/port/', 'lib/rooms/wire/sync-wait.ts', 'lib/rooms/wire/last-writes.ts'],
     tests: ['test/rooms/']
   },
   // Which writes are unsent, and what `leave` and `erase` remove.
   groups: {
     sources: [
-      'lib/groups/last-copy.ts',
+      'lib/groups/strict-logout.ts',
       'lib/groups/pub/receipts.ts',
       'lib/groups/pub/sent-writes.ts',
       'lib/groups/removal.ts',

@@ -2,7 +2,7 @@
  * Tests what a server allows its clients, and how it treats slow and broken ones, in virtual time.
  */
 import test from 'tape'
-import { passingChannel } from '../../lib/protocol/wire/client-messages.js'
+import { forwardingChannel } from '../../lib/protocol/wire/client-messages.js'
 import type { Authorize } from '../../lib/host/core/authorize.js'
 import { told } from '../support/nodes.js'
 import { slow } from '../support/slow.js'
@@ -245,7 +245,8 @@ test('applies the rights of both servers to a write that is passed on, and keeps
   route = b
   await world.run(100)
   page.end.reset()
-  for (const packet of [null, { id: 1 }, { id: 1, do: [] }, { id: 1, did: [] }]) b.node.channel(passingChannel).send('a', packet)
+  for (const packet of [null, { id: 1 }, { id: 1, do: [] }, { id: 1, did: [] }])
+    b.node.channel(forwardingChannel).send('a', packet)
   await world.run(5_000)
   t.deepEqual(
     [page.told('refused'), a.node.store.names().map(({ name }) => name), ends],
@@ -262,7 +263,7 @@ test('ignores a register that a peer passes on, so authorize never throws at its
   await world.run(1_000)
   const { visit, server } = (await fakeOf(world, a)).hello
   for (const write of [['register', 'r', 1, null], ['register', 'r', 1, 'short'], ['counter', 'n', 1]]) {
-    b.node.channel(passingChannel).send('a', { id: 1, do: [visit, server, 0, 1, [write]] })
+    b.node.channel(forwardingChannel).send('a', { id: 1, do: [visit, server, 0, 1, [write]] })
   }
   await world.run(1_000)
   t.deepEqual([errors, a.node.store.names().map(({ name }) => name)], [[], ['n']])

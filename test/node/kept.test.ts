@@ -8,7 +8,7 @@ import { register, set } from '../../lib/entries/kinds.js'
 import { databaseOf } from '../../lib/journal/level/databases.js'
 import { createNode, deleteAll, keepNode, openJournal } from '../../lib/entries/browser.js'
 import type { KeptNode, KeptNodeOptions, NodeStatus, SmallNode } from '../../lib/entries/browser.js'
-import { Keeper } from '../../lib/node/browser/kept/keeper.js'
+import { NodeRunner } from '../../lib/node/browser/kept/node-runner.js'
 import { createNode as createPub, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
 import { records } from '../../lib/entries/records.js'
 import { followGraph, signed } from '../../lib/entries/signed.js'
@@ -44,17 +44,17 @@ class Site {
   open(options: Options = () => ({ kinds })): Tab {
     const window = new EventTarget()
     Object.assign(globalThis, { addEventListener: window.addEventListener.bind(window) })
-    const keeper = new Keeper(database, options)
-    const { handle: status } = keeper.status
+    const runner = new NodeRunner(database, options)
+    const { handle: status } = runner.status
     const seen: NodeStatus[] = []
     status.subscribe(() => seen.push(status.value))
-    this.t.teardown(() => keeper.close().catch(() => {}))
-    return Object.assign(keeper.node.handle as KeptNode, {
+    this.t.teardown(() => runner.close().catch(() => {}))
+    return Object.assign(runner.node.handle as KeptNode, {
       status,
       seen,
-      close: () => keeper.close(),
+      close: () => runner.close(),
       use: () => void window.dispatchEvent(new Event('keydown')),
-      node: () => until('the tab had a node', () => keeper.node.handle.value)
+      node: () => until('the tab had a node', () => runner.node.handle.value)
     })
   }
 

@@ -12,7 +12,7 @@ import type { Core } from '../../lib/host/core/core.js'
 import type { CoreOptions } from '../../lib/host/core/options.js'
 import { Boxes } from '../../lib/private/boxes.js'
 import { openGroup, pubOptions } from '../../lib/entries/private.js'
-import { Sealer } from '../../lib/private/sealer.js'
+import { Encryptor } from '../../lib/private/encryptor.js'
 import { Secret } from '../../lib/private/secret.js'
 import { webCipher } from '../../lib/private/web-cipher.js'
 import type { Ask } from '../../lib/protocol/wire/message.js'
@@ -177,10 +177,12 @@ test('names in a repair only boxes that the pub holds, also when the member filt
 })
 
 test('drops the fields and messages that a later version may add', async (t) => {
-  const sealer = new Sealer(new Boxes(await webCipher(await (await Secret.read(secret)).cipherKeys())), limits)
+  const encryptor = new Encryptor(new Boxes(await webCipher(await (await Secret.read(secret)).cipherKeys())), limits)
   const change = { s: [1, 'ann~1'], k: 'counter', q: [1], n: ['n'], c: [1] }
   const known = [{ v: 1 }, { a: {} }, { t: [1, 0, 0] }, { w: {} }, { b: 'close' }, { proof: [] }, change]
   const others = [{ m: 'CLEARTEXT' }, { w: {}, n: [['set', 'CLEARTEXT']] }, { t: [1, 0, 0], g: [0, 'CLEARTEXT'] }]
-  const sealed = await sealer.seal([...[...known, {}].map((message) => ({ ...message, later: 'CLEARTEXT' })), ...others] as Frame)
+  const sealed = await encryptor.encrypt(
+    [...[...known, {}].map((message) => ({ ...message, later: 'CLEARTEXT' })), ...others] as Frame
+  )
   t.deepEqual([marksIn(Buffer.from(JSON.stringify(sealed))), [sealed].flat().length], [[], known.length + 2])
 })

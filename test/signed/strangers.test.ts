@@ -5,7 +5,7 @@ import test from 'tape'
 import { once } from 'node:events'
 import { WebSocket } from 'ws'
 import { createNode } from '../../lib/entries/node.js'
-import { passingChannel } from '../../lib/protocol/wire/client-messages.js'
+import { forwardingChannel } from '../../lib/protocol/wire/client-messages.js'
 import { signed } from '../../lib/entries/signed.js'
 import { Clock } from '../support/clock.js'
 import { listening } from '../support/nodes.js'
@@ -55,7 +55,7 @@ test('signs no write that a peer passes on, also when the peer has its identity'
   const [[first]] = await Promise.all([once(socket, 'message'), new Promise((resolve) => other.store.once('sync', resolve))])
   const { visit, server: table } = JSON.parse(String(first)) as { visit: string; server: string }
   const arrived = new Promise((resolve) => server.on('message', resolve))
-  other.channel(passingChannel).send(server.store.host, { id: 1, do: [visit, table, 0, 1, [['counter', 'n', 7]]] })
+  other.channel(forwardingChannel).send(server.store.host, { id: 1, do: [visit, table, 0, 1, [['counter', 'n', 7]]] })
   other.send(server.store.host, 'last')
   await arrived
   t.equal(server.store.counter('n').value, 0)

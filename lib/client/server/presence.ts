@@ -10,7 +10,7 @@ import type { Json } from '../../base/json.js'
 import type { Store } from '../../host/store/store.js'
 import type { Writes } from './writes.js'
 
-export class GuestPresence {
+export class ClientPresence {
   readonly #names = new Map<string, Json>()
   #renewAt = 0
 

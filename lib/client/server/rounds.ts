@@ -11,7 +11,7 @@
  */
 import type { Core } from '../../host/core/core.js'
 import { alarmOf, spanMsMin, type Alarm } from '../../base/time.js'
-import type { Guest } from './guest.js'
+import type { ClientSession } from './client-session.js'
 
 /** Values that clients watch. They tell their subscriptions of changes at the start of a round. */
 export interface RoundView {
@@ -30,18 +30,18 @@ const stepsMax = 100_000
 const messageSteps = 100
 
 export class Rounds {
-  /** The guests that have news, and those of them that await an answer. */
-  readonly #due = new Set<Guest>()
-  readonly #awaited = new Set<Guest>()
-  /** The guests whose connections have not taken their whole message. */
-  readonly #slow = new Set<Guest>()
+  /** The clients that have news, and those of them that await an answer. */
+  readonly #due = new Set<ClientSession>()
+  readonly #awaited = new Set<ClientSession>()
+  /** The clients whose connections have not taken their whole message. */
+  readonly #slow = new Set<ClientSession>()
   readonly #alarm: Alarm
   /** Whether the views have changes that their subscribers do not know of yet. */
   #hasChanges = false
   #isRunning = false
   #isSoon = false
   #isClosed = false
-  /** The guests that the current pass has yet to serve, and the time of its rounds so far. */
+  /** The clients that the current pass has yet to serve, and the time of its rounds so far. */
   #passLeft = 0
   #passMs = 0
   #wasFull = false
@@ -49,26 +49,26 @@ export class Rounds {
   #fullAt = -Infinity
   #answersAt = -Infinity
 
-  /** `drop` ends the connection of a guest, with that reason. */
+  /** `drop` ends the connection of a client, with that reason. */
   constructor(
     private readonly core: Core,
     private readonly views: readonly RoundView[],
-    private readonly drop: (guest: Guest, reason: string) => void
+    private readonly drop: (client: ClientSession, reason: string) => void
   ) {
     this.#alarm = alarmOf(core.time, () => this.#run(), true)
   }
 
-  /** Includes a guest in the next round. */
-  add(guest: Guest, isAwaited: boolean): void {
-    this.#due.add(guest)
-    if (isAwaited) this.#awaited.add(guest)
+  /** Includes a client in the next round. */
+  add(client: ClientSession, isAwaited: boolean): void {
+    this.#due.add(client)
+    if (isAwaited) this.#awaited.add(client)
     this.#arm()
   }
 
-  remove(guest: Guest): void {
-    this.#due.delete(guest)
-    this.#awaited.delete(guest)
-    this.#slow.delete(guest)
+  remove(client: ClientSession): void {
+    this.#due.delete(client)
+    this.#awaited.delete(client)
+    this.#slow.delete(client)
   }
 
   /** Schedules a full round, because a view has changes. */
@@ -136,11 +136,11 @@ export class Rounds {
     const buildMs = time.now() - startedAt
     this.afterJournal((error) => {
       const sentAt = time.now()
-      const guests = this.#send(messages, error)
+      const clients = this.#send(messages, error)
       const workMs = buildMs + time.now() - sentAt
       if (isFull) this.#advancePass(messages.size, workMs)
       if (!isForAll) this.#answersAt = time.now() + this.#restMs(workMs, answersPercentMax)
-      for (const guest of guests) guest.socket.resume()
+      for (const client of clients) client.socket.resume()
       done()
     })
   }
@@ -161,49 +161,49 @@ export class Rounds {
     return Math.min(this.core.limits.pingMs, Math.max(0, workMs * (100 / percent - 1)))
   }
 
-  #build(guests: readonly Guest[], stepsLeft: number): Map<Guest, string[]> {
-    const messages = new Map<Guest, string[]>()
-    for (const guest of guests) {
+  #build(clients: readonly ClientSession[], stepsLeft: number): Map<ClientSession, string[]> {
+    const messages = new Map<ClientSession, string[]>()
+    for (const client of clients) {
       if (stepsLeft <= 0) break
-      this.#due.delete(guest)
-      this.#awaited.delete(guest)
-      const pieces = guest.beginRound()
+      this.#due.delete(client)
+      this.#awaited.delete(client)
+      const pieces = client.beginRound()
       if (pieces === null) continue
-      messages.set(guest, pieces)
-      stepsLeft -= messageSteps + guest.steps
+      messages.set(client, pieces)
+      stepsLeft -= messageSteps + client.steps
     }
     return messages
   }
 
-  /** Returns the guests that were served. */
-  #send(messages: ReadonlyMap<Guest, string[]>, error: Error | null): Guest[] {
-    const guests = [...messages.keys()].filter(({ isInRound }) => isInRound)
-    for (const guest of guests) {
-      if (error !== null) this.drop(guest, 'disk')
-      else guest.endRound(messages.get(guest) as string[])
-      if (guest.socket.unsentLength > 0) this.#slow.add(guest)
+  /** Returns the clients that were served. */
+  #send(messages: ReadonlyMap<ClientSession, string[]>, error: Error | null): ClientSession[] {
+    const clients = [...messages.keys()].filter(({ isInRound }) => isInRound)
+    for (const client of clients) {
+      if (error !== null) this.drop(client, 'disk')
+      else client.endRound(messages.get(client) as string[])
+      if (client.socket.unsentLength > 0) this.#slow.add(client)
     }
     this.#dropSlowest()
-    return guests
+    return clients
   }
 
   /** Ends the connections with the most unsent text, until the rest fits in `clientBytesMax`. */
   #dropSlowest(): void {
     let bytes = 0
-    for (const guest of this.#slow) {
-      bytes += bytesOf(guest)
-      if (bytesOf(guest) === 0) this.#slow.delete(guest)
+    for (const client of this.#slow) {
+      bytes += bytesOf(client)
+      if (bytesOf(client) === 0) this.#slow.delete(client)
     }
     if (bytes <= this.core.limits.clientBytesMax) return
-    for (const guest of [...this.#slow].sort((a, b) => bytesOf(b) - bytesOf(a))) {
+    for (const client of [...this.#slow].sort((a, b) => bytesOf(b) - bytesOf(a))) {
       if (bytes <= this.core.limits.clientBytesMax) return
-      bytes -= bytesOf(guest)
-      this.drop(guest, 'size')
+      bytes -= bytesOf(client)
+      this.drop(client, 'size')
     }
   }
 }
 
 /** A character takes up to two bytes of memory. */
-function bytesOf({ socket }: Guest): number {
+function bytesOf({ socket }: ClientSession): number {
   return 2 * socket.unsentLength
 }

@@ -3,7 +3,7 @@
  * their connections.
  *
  * A client is not a peer and not an author. It has the rights that `authorize` gives to a page. The
- * state of one connected client is a `Guest`.
+ * state of one connected client is a `ClientSession`.
  */
 import { kinds, type Do, type Kind } from '../../protocol/wire/client-messages.js'
 import { InboundLimits, type InboundLimit } from '../../protocol/dial/inbound-limits.js'
@@ -16,9 +16,9 @@ import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
 import { isLoopback } from '../../transport/ip.js'
 import { turnAway } from '../../transport/turn-away.js'
-import { Guest, type GuestContext } from './guest.js'
+import { ClientSession, type ClientSessionContext } from './client-session.js'
 import { KindView } from './kind-view.js'
-import { Passing, type ServerLinks } from './passing.js'
+import { WriteForwarder, type ServerLinks } from './write-forwarder.js'
 import { Rounds } from './rounds.js'
 import { SetWatchers } from './set-watchers.js'
 import { Visits } from './visits.js'
@@ -38,11 +38,11 @@ export interface ServerContext extends ServerLinks {
 /** The host name that `authorize` gets for every client. */
 export const clientHost = 'client'
 
-export class ClientServer implements GuestContext {
-  readonly passing: Passing
+export class ClientServer implements ClientSessionContext {
+  readonly forwarder: WriteForwarder
   readonly sets: SetWatchers
   /** The connected clients, with their addresses. */
-  readonly #guests = new Map<Guest, string | null>()
+  readonly #clients = new Map<ClientSession, string | null>()
   readonly #views: ReadonlyMap<string, KindView>
   readonly #visits: Visits
   readonly #rounds: Rounds
@@ -60,16 +60,16 @@ export class ClientServer implements GuestContext {
     this.#views = new Map(kinds.map((kind) => [kind, new KindView(store, kind, () => this.#rounds.request())]))
     this.#visits = new Visits(replica, random)
     this.sets = new SetWatchers(store)
-    this.#rounds = new Rounds(core, [...this.#views.values(), this.sets], (guest, reason) => this.#end(guest, reason))
+    this.#rounds = new Rounds(core, [...this.#views.values(), this.sets], (client, reason) => this.#end(client, reason))
     this.#limits = new InboundLimits({ ...core.limits, inboundMax: core.limits.clientsMax })
     // The event loop first reads the sockets, whose messages may have arrived while the process was busy.
     this.#beatAlarm = alarmOf(core.time, () => core.time.soon(() => this.#beat()))
-    this.passing = new Passing(store, this.#visits, node)
+    this.forwarder = new WriteForwarder(store, this.#visits, node)
   }
 
   /** The number of connected clients. */
   get size(): number {
-    return this.#guests.size
+    return this.#clients.size
   }
 
   /** Takes the connection of a client. */
@@ -90,63 +90,63 @@ export class ClientServer implements GuestContext {
       return turnAway(connection, error.code === 'ERR_KEY' ? 'key' : 'right')
     }
     this.#watchStore()
-    const guest = new Guest(this, connection, link, this.#visits.begin(), writes)
-    this.#guests.set(guest, address)
+    const client = new ClientSession(this, connection, link, this.#visits.begin(), writes)
+    this.#clients.set(client, address)
     this.#limits.add(link)
     this.#beatAlarm(time.now() + limits.pingMs)
-    this.#rounds.add(guest, true)
-    guest.socket.start()
+    this.#rounds.add(client, true)
+    client.socket.start()
   }
 
   /** Answers the writes that were made, and then ends all connections. */
   close(): void {
     this.#isClosed = true
-    this.passing.close()
-    for (const guest of this.#guests.keys()) {
-      guest.socket.stopReading()
-      guest.presence.leaveAll()
+    this.forwarder.close()
+    for (const client of this.#clients.keys()) {
+      client.socket.stopReading()
+      client.presence.leaveAll()
     }
     this.#rounds.close(() => this.endAll('close'))
   }
 
   /** Ends all connections now. The clients dial again, and resend their unanswered writes. */
   endAll(reason: string): void {
-    for (const guest of this.#guests.keys()) this.#end(guest, reason)
+    for (const client of this.#clients.keys()) this.#end(client, reason)
   }
 
   view(kind: Kind): KindView {
     return this.#views.get(kind) as KindView
   }
 
-  write(guest: Guest, writes: Do): void {
+  write(client: ClientSession, writes: Do): void {
     const { host, replica } = this.store
     const [target = ''] = writes[1].split('~')
-    if (target !== host) return this.passing.pass(target, writes, guest)
+    if (target !== host) return this.forwarder.forward(target, writes, client)
     if (replica.writer === null && writes[4].length > 0) {
       this.#warnOnce(
         'journal',
         `${host} confirms the writes of clients without a journal, so a crash can lose them. Give it one.`
       )
     }
-    guest.answer(this.#visits.take(writes, guest.writes))
+    client.answer(this.#visits.take(writes, client.writes))
   }
 
-  greeted({ link }: Guest): void {
+  greeted({ link }: ClientSession): void {
     this.#limits.countHello(link)
     link.identify({ host: clientHost, life: '', isNode: false })
   }
 
-  schedule(guest: Guest, isAwaited: boolean): void {
-    if (this.#guests.has(guest)) this.#rounds.add(guest, isAwaited)
+  schedule(client: ClientSession, isAwaited: boolean): void {
+    if (this.#clients.has(client)) this.#rounds.add(client, isAwaited)
   }
 
-  fail(guest: Guest, error: unknown): void {
-    const address = this.#guests.get(guest)
+  fail(client: ClientSession, error: unknown): void {
+    const address = this.#clients.get(client)
     if (address === undefined) return
     const code = isGossipError(error) ? error.code : null
-    this.#end(guest, code === null ? null : code.slice(4).toLowerCase())
+    this.#end(client, code === null ? null : code.slice(4).toLowerCase())
     if (code !== 'ERR_FRAME' && code !== 'ERR_SIZE' && code !== 'ERR_HELLO') return
-    this.#limits.countFault(guest.link.address, this.store.core.time.now())
+    this.#limits.countFault(client.link.address, this.store.core.time.now())
     this.node.mismatch(error as GossipError, address)
   }
 
@@ -192,11 +192,11 @@ export class ClientServer implements GuestContext {
   }
 
   #reauthorize(): void {
-    for (const [guest, address] of this.#guests) {
+    for (const [client, address] of this.#clients) {
       try {
-        guest.reauthorize(this.#authorize(guest.connection, address))
+        client.reauthorize(this.#authorize(client.connection, address))
       } catch (error) {
-        this.fail(guest, error)
+        this.fail(client, error)
       }
     }
   }
@@ -205,27 +205,27 @@ export class ClientServer implements GuestContext {
   #beat(): void {
     const { time, limits: { helloMs, pingMs, timeoutMs } } = this.store.core
     const now = time.now()
-    for (const guest of this.#guests.keys()) {
-      const silentMs = now - guest.heardAt
-      if (!guest.hasSpoken && silentMs >= helloMs) {
-        this.fail(guest, silentClient({ ms: helloMs }))
-      } else if (silentMs >= timeoutMs) this.#end(guest, 'timeout')
+    for (const client of this.#clients.keys()) {
+      const silentMs = now - client.heardAt
+      if (!client.hasSpoken && silentMs >= helloMs) {
+        this.fail(client, silentClient({ ms: helloMs }))
+      } else if (silentMs >= timeoutMs) this.#end(client, 'timeout')
       else {
-        guest.beat(silentMs >= timeoutMs / 3)
-        guest.presence.renew(now)
+        client.beat(silentMs >= timeoutMs / 3)
+        client.presence.renew(now)
       }
     }
     if (this.size > 0) this.#beatAlarm(now + pingMs)
   }
 
-  #end(guest: Guest, reason: string | null): void {
-    if (!this.#guests.delete(guest)) return
-    this.#limits.delete(guest.link)
-    this.#visits.end(guest.hello.visit)
-    this.#rounds.remove(guest)
+  #end(client: ClientSession, reason: string | null): void {
+    if (!this.#clients.delete(client)) return
+    this.#limits.delete(client.link)
+    this.#visits.end(client.hello.visit)
+    this.#rounds.remove(client)
     if (this.size === 0) this.#beatAlarm(Infinity)
-    guest.socket.close(reason)
-    guest.leave()
+    client.socket.close(reason)
+    client.leave()
     this.node.left?.()
   }
 }

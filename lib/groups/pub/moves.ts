@@ -7,7 +7,8 @@
  * 4. The catalog names the new room. Each journal then renames the old one. A renewal copies first.
  * 5. Once the new room is uploaded, the pub may delete the old one.
  *
- * If the pub has lost the old room, steps 2 and 3 are left out, and `replay.ts` brings the new room to the pub.
+ * If the pub has lost the old room, steps 2 and 3 are left out, and `reupload.ts` brings the new room
+ * to the pub.
  */
 import { refusalOf } from '../../admission/messages.js'
 import { GossipError, isGossipError, reasonIn } from '../../base/errors.js'
@@ -21,7 +22,7 @@ import type { OwnJournal } from '../tabs/own-journal.js'
 import type { Siblings } from '../tabs/siblings.js'
 import { copyValues, leftBehindError } from './copy.js'
 import type { PubLink, PubConnection } from './pub-link.js'
-import { refusalIn } from './replay.js'
+import { refusalIn } from './reupload.js'
 import type { SentWrites } from './sent-writes.js'
 
 type Parts = { own: OwnJournal; pub: PubLink; siblings: Siblings; sent: SentWrites }

@@ -14,7 +14,7 @@ import { hasBeenOwner, isRetired, noteLack, takeStanding, type GroupRow } from '
 import { Jobs, type Context } from '../context.js'
 import { tokenOf, withoutSecret } from '../options.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
-import { bringToPub } from './replay.js'
+import { bringToPub } from './reupload.js'
 
 /** The pub is asked again after this time about a room that it does not serve. */
 const askAgainMs = 30_000

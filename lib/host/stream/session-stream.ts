@@ -168,7 +168,7 @@ export class SessionStream implements Duplex<Frame, unknown> {
     return count * (this.encryption?.changeSteps ?? 0)
   }
 
-  /** Lets the encryption open a received frame, or verifies its signatures. */
+  /** Decrypts a received frame, or verifies its signatures. */
   #unwrap(frame: unknown, next: () => void): void {
     const { encryption, pacer, session: { signed } } = this
     if (encryption !== undefined) encryption.receive(frame, (messages) => this.#onFrame(frame, next, messages))

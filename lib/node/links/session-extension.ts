@@ -5,7 +5,7 @@
  * Packets have no acknowledgement of their own. When the peer answers ("echoes") a ping, that
  * confirms all packets that were sent before the ping.
  */
-import { passingChannel } from '../../protocol/wire/client-messages.js'
+import { forwardingChannel } from '../../protocol/wire/client-messages.js'
 import type { Link, LinkMessage } from '../../protocol/dial/link.js'
 import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
 import { noPacketRight } from '../../base/failures.js'
@@ -78,8 +78,8 @@ export class LinkPort implements Extension {
     }
     const { packet, reply, channel = null } = message
     const isAnswer = reply?.question === null
-    // Any client can cause a packet on `passingChannel`, and must not be able to end this link.
-    if (!isAnswer && channel !== passingChannel && this.session?.permit?.canSend(channel) === false) {
+    // Any client can cause a packet on `forwardingChannel`, and must not be able to end this link.
+    if (!isAnswer && channel !== forwardingChannel && this.session?.permit?.canSend(channel) === false) {
       throw noPacketRight({ peer: this.#host })
     }
     // An answer confirms its question, and all packets before it.

@@ -11,7 +11,7 @@ import type { Json } from '../../base/json.js'
 export const subprotocol = 'pull-gossip.client.1'
 
 /** The channel of packets between servers. The right `write` applies to it, `packets` does not. */
-export const passingChannel = 'pull-gossip/clients'
+export const forwardingChannel = 'pull-gossip/clients'
 
 /** Writes of one visit that may await their answer. */
 export const windowMax = 256

@@ -1,6 +1,6 @@
 /**
  * Implements `rooms.accept`: checks each client against the host's limits, and hands it to the
- * `Tenant` of its room.
+ * `RoomServer` of its room.
  */
 import { shown, wrongOption, type GossipError } from '../../base/errors.js'
 import { checkOptions, flag, hasCalls, text } from '../../base/option-rules.js'
@@ -14,17 +14,17 @@ import type { Rooms } from '../rooms.js'
 import type { Sharing } from '../storage/shared.js'
 import { LoadPace } from '../wire/load-pace.js'
 import type { AcceptedSocket, AcceptOptions, Clients } from './options.js'
-import { fullError, refusedError, Tenant } from './tenant.js'
+import { fullError, refusedError, RoomServer } from './room-server.js'
 
 /** The `readyState` of an open WebSocket. */
 const open = 1
 
 export class RoomClients implements Clients {
   size = 0
-  /** A tenant lasts as long as its room stays in memory, also without clients. */
-  readonly #tenants = new WeakMap<Room, Tenant>()
-  /** The tenants that have clients, each with its part of `size`. */
-  readonly #inUse = new Map<Tenant, number>()
+  /** A room server lasts as long as its room stays in memory, also without clients. */
+  readonly #servers = new WeakMap<Room, RoomServer>()
+  /** The room servers that have clients, each with its part of `size`. */
+  readonly #inUse = new Map<RoomServer, number>()
   readonly #pace: LoadPace
 
   constructor(private readonly rooms: Rooms) {
@@ -46,20 +46,20 @@ export class RoomClients implements Clients {
   }
 
   holdsOf(name: string): number {
-    return this.#tenantOf(name)?.isHolding === true ? 1 : 0
+    return this.#serverOf(name)?.isHolding === true ? 1 : 0
   }
 
   dismiss(name: string): void {
-    this.#tenantOf(name)?.dismiss()
+    this.#serverOf(name)?.dismiss()
   }
 
   close(): void {
-    for (const tenant of [...this.#inUse.keys()]) tenant.close()
+    for (const server of [...this.#inUse.keys()]) server.close()
   }
 
-  #tenantOf(name: string): Tenant | undefined {
+  #serverOf(name: string): RoomServer | undefined {
     const room = this.rooms.cache.find(name)
-    return room && this.#tenants.get(room)
+    return room && this.#servers.get(room)
   }
 
   /** Other servers may have created the room, or written to it. The client counts while it waits. */
@@ -80,7 +80,7 @@ export class RoomClients implements Clients {
     }
   }
 
-  /** Hands a client to the tenant of its room, or refuses it. */
+  /** Hands a client to its room's server, or refuses it. */
   #place(name: string, client: Connection, canCreate: boolean, isKnown: boolean): void {
     const refusal = canCreate || isKnown
       ? this.#exceededBy(name)
@@ -89,9 +89,9 @@ export class RoomClients implements Clients {
     if (this.rooms.cache.find(name) === undefined) this.#pace.count(this.rooms.time.now())
     const room = this.rooms.cache.take(name)
     if (room === null) return this.#refuse(name, client, fullError('openMax or loadedBytesMax'))
-    const tenant = this.#tenants.get(room) ?? new Tenant(this.rooms, room, !isKnown, (counted) => this.#count(counted))
-    this.#tenants.set(room, tenant)
-    tenant.add(client)
+    const server = this.#servers.get(room) ?? new RoomServer(this.rooms, room, !isKnown, (counted) => this.#count(counted))
+    this.#servers.set(room, server)
+    server.add(client)
   }
 
   #refuse(name: string, client: Connection, error: GossipError): void {
@@ -102,15 +102,15 @@ export class RoomClients implements Clients {
   #exceededBy(name: string): GossipError | null {
     const { limits, cache, time } = this.rooms
     if (this.size >= limits.allClientsMax) return fullError('allClientsMax')
-    if ((this.#tenantOf(name)?.size ?? 0) > 0) return null
+    if ((this.#serverOf(name)?.size ?? 0) > 0) return null
     if (this.#inUse.size >= limits.clientRoomsMax) return fullError('clientRoomsMax')
     return cache.find(name) === undefined && this.#pace.waitMs(time.now()) > 0 ? fullError('allLoadsPerSecondMax') : null
   }
 
-  #count(tenant: Tenant): void {
-    this.size += tenant.size - (this.#inUse.get(tenant) ?? 0)
-    if (tenant.size > 0) this.#inUse.set(tenant, tenant.size)
-    else this.#inUse.delete(tenant)
+  #count(server: RoomServer): void {
+    this.size += server.size - (this.#inUse.get(server) ?? 0)
+    if (server.size > 0) this.#inUse.set(server, server.size)
+    else this.#inUse.delete(server)
   }
 }
 

@@ -58,7 +58,7 @@ export class Contact {
     }
     if (link?.wanting?.list.has(name) !== true) return 'unwanted'
     const { wanting, isAnswering } = link
-    if (wanting.sessionOf(name)?.hasRun === true || wanting.standIns.has(name)) return 'awaited'
+    if (wanting.sessionOf(name)?.hasRun === true || wanting.parkedSessions.has(name)) return 'awaited'
     const reason = wanting.reasonOf(name)
     if (wanting.isUnavailable(name)) return reason === 'forbidden' ? 'refusing' : 'away'
     const isFull = wanting.isStalled(name) && reason === 'busy'

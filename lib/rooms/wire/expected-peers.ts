@@ -81,7 +81,7 @@ export class ExpectedPeers {
   }
 
   #isJoining({ link }: Contact): boolean {
-    return link?.isAnswering === true && link.wanting?.standIns.has(this.name) === false &&
+    return link?.isAnswering === true && link.wanting?.parkedSessions.has(this.name) === false &&
       link.wanting.sessionOf(this.name)?.host == null
   }
 }

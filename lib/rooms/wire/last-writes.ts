@@ -7,7 +7,7 @@
  */
 import { Waiters } from '../../base/wait.js'
 import type { StreamContext } from './context.js'
-import { Goal } from './goal.js'
+import { SyncWait } from './sync-wait.js'
 import type { RoomsStream } from './rooms-stream.js'
 
 const pollMs = 10
@@ -25,23 +25,23 @@ export function deliverLastWrites(stream: RoomsStream, { cache, time, limits }: 
   if (owing.length <= limits.sessionsMax && owing.every(({ name }) => end.sessionOf(name)?.isLive === true)) return null
 
   const patienceMs = owing.reduce((ms, { store }) => Math.max(ms, store?.core.limits.closeMs ?? 0), limits.closeMs)
-  const goal = new Goal(end, owing.map(({ name }) => name))
+  const syncWait = new SyncWait(end, owing.map(({ name }) => name))
   let giveUpAt = time.now() + patienceMs
   /** Moves the deadline when a room has arrived. Returns whether the wait is over. */
   const advance = (): boolean => {
-    const { size } = goal.left
-    if (goal.review(canArrive)) return true
-    if (goal.left.size < size) {
+    const { size } = syncWait.left
+    if (syncWait.review(canArrive)) return true
+    if (syncWait.left.size < size) {
       giveUpAt = time.now() + patienceMs
       end.openDue()
     }
     const lateMs = time.now() - giveUpAt
     // A full peer has a place only when another room's turn is over.
-    return lateMs >= limits.turnMs || (lateMs >= 0 && ![...goal.left].some((name) => end.reasonOf(name) === 'busy'))
+    return lateMs >= limits.turnMs || (lateMs >= 0 && ![...syncWait.left].some((name) => end.reasonOf(name) === 'busy'))
   }
-  end.finish(goal.left)
+  end.finish(syncWait.left)
   const timeoutMs = Math.max(limits.timeoutMs, patienceMs)
   return new Waiters(time).waitUntil(advance, { pollMs, timeoutMs, onTimeout: () => true }).then(() => {
-    if (goal.left.size > 0) stream.close()
+    if (syncWait.left.size > 0) stream.close()
   })
 }

@@ -6,7 +6,7 @@
  * end tries again, after a pause.
  *
  * A held room's session takes turns only for its catch-up. The peer then agrees to *keep* it. If the
- * peer does not, or needs the room's place, the room has a stand-in until its next session.
+ * peer does not, or needs the room's place, the room has a parked session until its next session.
  */
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { PendingReason, PendingRoom } from '../events.js'
@@ -17,9 +17,9 @@ import { DueRooms } from './due-rooms.js'
 import type { LoadPace } from './load-pace.js'
 import { verdicts, words, type Word } from './messages.js'
 import type { Outbox } from './outbox.js'
-import { StandIns } from './stand-ins.js'
+import { ParkedSessions } from './parked-sessions.js'
 import { stallMs, Task, type StallReason } from './task.js'
-import { checkMs, isUnfinished, Turns, type Attempt } from './turns.js'
+import { checkMs, isUnfinished, SessionSlots, type Attempt } from './session-slots.js'
 import { WantList } from './want-list.js'
 
 /** While due rooms find no free session or place, this end looks again after a growing pause. */
@@ -29,8 +29,8 @@ const retryMsMax = 500
 /** A closing host asks a busy peer again after this time. */
 const closingPauseMs = 100
 
-/** A room with a stand-in needs sessions only for its audits, and gets one after so many times `idleMs`. */
-const standInRests = 60
+/** A room with a parked session needs sessions only for its audits, and gets one after so many times `idleMs`. */
+const parkedRests = 60
 
 /** What this end needs of its stream. */
 export interface WantingCarrier {
@@ -44,13 +44,13 @@ export interface WantingCarrier {
 
 export class WantingEnd {
   readonly list: WantList
-  readonly standIns: StandIns
+  readonly parkedSessions: ParkedSessions
   readonly #tasks = new Map<string, Task>()
   readonly #due: DueRooms
   /** The tasks that wait for a session and have something to exchange. A held room also waits with nothing. */
   readonly #owing = new Set<Task>()
   readonly #attempts = new Map<string, Attempt>()
-  readonly #turns: Turns
+  readonly #slots: SessionSlots
   readonly #alarm: Alarm
   readonly #checkAlarm: Alarm
   /** Since when a due room has found no session or place, without any other getting one. */
@@ -63,8 +63,8 @@ export class WantingEnd {
     private readonly carrier: WantingCarrier,
     wants: (name: string) => boolean
   ) {
-    this.#turns = new Turns(context, carrier.outbox)
-    this.standIns = new StandIns(context.cache, this)
+    this.#slots = new SessionSlots(context, carrier.outbox)
+    this.parkedSessions = new ParkedSessions(context.cache, this)
     this.#due = new DueRooms(context.cache, context.limits.turnMs)
     this.#alarm = alarmOf(context.time, () => this.openDue(), true)
     this.#checkAlarm = alarmOf(context.time, () => this.#checkRunning(), true)
@@ -122,7 +122,7 @@ export class WantingEnd {
   /** Notes that a room has changed at either end, or was opened here. A running session covers that. */
   news(name: string): void {
     if (!this.list.has(name)) return
-    this.standIns.get(name)?.outdate()
+    this.parkedSessions.get(name)?.outdate()
     const attempt = this.#attempts.get(name)
     if (attempt === undefined) {
       const task = this.#taskOf(name)
@@ -135,27 +135,27 @@ export class WantingEnd {
   hold(name: string): void {
     this.list.consider(name)
     this.news(name)
-    this.#turns.askToKeep(this.#attempts.get(name))
+    this.#slots.askToKeep(this.#attempts.get(name))
     this.openDue()
   }
 
-  /** A session has begun, or is live now. Users see it only when it replaces the room's stand-in. */
+  /** A session has begun, or is live now. Users see it only when it replaces the room's parked session. */
   takeStep({ name, session }: Channel): void {
-    if (session?.isLive !== true) return session?.setHidden(this.standIns.has(name))
+    if (session?.isLive !== true) return session?.setHidden(this.parkedSessions.has(name))
     this.context.reviewPeers(name)
-    this.standIns.get(name)?.end(true)
-    this.#turns.askToKeep(this.#attempts.get(name))
+    this.parkedSessions.get(name)?.end(true)
+    this.#slots.askToKeep(this.#attempts.get(name))
   }
 
   /** The peer keeps a session, so another room can have its turn. */
   takeKeep(channel: Channel): void {
     const attempt = this.#attempts.get(channel.name)
-    if (attempt?.channel === channel && this.#turns.keep(attempt)) this.#plan()
+    if (attempt?.channel === channel && this.#slots.keep(attempt)) this.#plan()
   }
 
-  /** This end is shutting a channel. The session of a held room stays as its stand-in. */
+  /** This end is shutting a channel. The session of a held room is parked. */
   takeOwnShut(channel: Channel): void {
-    if (!this.#isStopped && this.list.has(channel.name)) this.standIns.adopt(channel)
+    if (!this.#isStopped && this.list.has(channel.name)) this.parkedSessions.adopt(channel)
   }
 
   /** Ends a channel of this end, after the peer's `shut`. */
@@ -164,7 +164,7 @@ export class WantingEnd {
     const attempt = this.#attempts.get(name)
     if (attempt?.channel !== channel) return
     this.#attempts.delete(name)
-    this.#turns.end(attempt)
+    this.#slots.end(attempt)
     this.#plan()
     // The room may have been unwanted meanwhile, and even be wanted again.
     if (this.#tasks.get(name) !== attempt.task) this.news(name)
@@ -192,7 +192,7 @@ export class WantingEnd {
 
   /** Gives sessions only to these rooms from now on, and without a pause. */
   finish(names: ReadonlySet<string>): void {
-    this.#turns.reserveFor(names)
+    this.#slots.reserveFor(names)
     for (const task of this.#owing) if (names.has(task.name)) this.#owe(task, 0)
     this.openDue()
   }
@@ -207,7 +207,7 @@ export class WantingEnd {
   end(): void {
     this.stop()
     this.list.end()
-    for (const name of [...this.#tasks.keys(), ...this.standIns.names()]) this.#forget(name)
+    for (const name of [...this.#tasks.keys(), ...this.parkedSessions.names()]) this.#forget(name)
   }
 
   /** Whether neither end lacks anything, by the words in their `shut`. */
@@ -227,9 +227,9 @@ export class WantingEnd {
     task.lengthenPause(channel.hasRun && !hasAdvanced ? time.now() - since : null)
     this.#fail(task, obstacle, channel.error, hasAdvanced ? time.now() : since, () => {
       this.#owe(task, Math.min(task.pauseMs, cache.isHeld(task.name) ? turnMs : Infinity) * (0.5 + random()))
-      if (obstacle !== 'busy' || !this.#turns.isReserved) return
+      if (obstacle !== 'busy' || !this.#slots.isReserved) return
       this.#owe(task, closingPauseMs)
-      for (const { channel } of this.#turns.deliveredAmong(this.#attempts.values())) channel.shut()
+      for (const { channel } of this.#slots.deliveredAmong(this.#attempts.values())) channel.shut()
     })
   }
 
@@ -242,7 +242,7 @@ export class WantingEnd {
       if (error !== null) this.#fail(task, 'unfinished', error, since)
       else if (cache.isHeld(task.name) && channel.isDone()) task.succeed()
     }
-    this.#turns.check(this.#owing.size)
+    this.#slots.check(this.#owing.size)
     if (this.#attempts.size > 0 && !this.#isStopped) this.#checkAlarm(time.now() + checkMs)
     this.carrier.onProgress()
   }
@@ -251,11 +251,11 @@ export class WantingEnd {
   #rest(task: Task): void {
     const { time, cache, random, limits: { idleMs } } = this.context
     task.succeed()
-    const standIn = this.standIns.get(task.name)
-    const restMs = standIn === undefined ? idleMs : standInRests * idleMs
+    const parked = this.parkedSessions.get(task.name)
+    const restMs = parked === undefined ? idleMs : parkedRests * idleMs
     if (cache.isHeld(task.name)) this.#due.add(task, time.now() + restMs * (0.5 + random()))
     else this.#tasks.delete(task.name)
-    standIn?.confirm()
+    parked?.confirm()
   }
 
   /** Only news, or the peer's `again`, bring another attempt. */
@@ -272,8 +272,8 @@ export class WantingEnd {
     const { time, report } = this.context
     task.fail(obstacle, error, since)
     plan?.()
-    if (task.isUnavailable) this.standIns.get(task.name)?.end()
-    else this.standIns.get(task.name)?.outdate()
+    if (task.isUnavailable) this.parkedSessions.get(task.name)?.end()
+    else this.parkedSessions.get(task.name)?.outdate()
     this.context.reviewPeers(task.name)
     if (!this.#isStopped && task.takeReport(time.now()))
       report(obstacle === 'forbidden' ? obstacle : 'stalled', task.row(this.carrier.id, obstacle))
@@ -298,7 +298,7 @@ export class WantingEnd {
   }
 
   #forget(name: string): void {
-    this.standIns.get(name)?.end()
+    this.parkedSessions.get(name)?.end()
     const task = this.#tasks.get(name)
     if (task === undefined) return
     this.#tasks.delete(name)
@@ -336,12 +336,12 @@ export class WantingEnd {
       this.#forget(name)
       return true
     }
-    if (!this.#turns.isOpenTo(name)) {
+    if (!this.#slots.isOpenTo(name)) {
       this.#due.remove(task)
       return true
     }
-    if (this.#turns.isFull) {
-      for (const { channel } of this.#turns.sessionsToEnd(now, cache.isHeld(name), this.#owing.size)) channel.shut()
+    if (this.#slots.isFull) {
+      for (const { channel } of this.#slots.sessionsToEnd(now, cache.isHeld(name), this.#owing.size)) channel.shut()
       return false
     }
     const isLoad = cache.find(name) === undefined
@@ -356,7 +356,7 @@ export class WantingEnd {
     const channel = this.carrier.createChannel(name)
     const attempt = { channel, task, since: now, hasLateNews: false, isSlow: false }
     this.#attempts.set(name, attempt)
-    this.#turns.begin(attempt)
+    this.#slots.begin(attempt)
     this.#checkAlarm(now + checkMs)
     // A peer in this process may answer within the call.
     this.carrier.outbox.say('open', channel.number, name)
@@ -369,7 +369,7 @@ export class WantingEnd {
     const blockedMs = now - this.#blockedSince
     this.#alarm(now + Math.min(retryMsMax, Math.max(retryMsMin, blockedMs / 2)))
     // Sessions take turns, so a room that waits for one is not stalled.
-    if (this.#turns.isFull || blockedMs <= stallMs) return
+    if (this.#slots.isFull || blockedMs <= stallMs) return
     const since = this.#blockedSince
     for (const task of [...this.#owing]) if (task.at + stallMs <= now && !task.isStalled) this.#fail(task, 'busy', null, since)
     this.carrier.onProgress()

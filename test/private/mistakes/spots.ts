@@ -8,14 +8,14 @@ import { Mark } from '../../../lib/private/anchors/mark.js'
 import { MemberNames } from '../../../lib/private/anchors/member-names.js'
 import { OfflineWrites } from '../../../lib/private/anchors/offline-writes.js'
 import { RepairPlan } from '../../../lib/private/anchors/repair-plan.js'
-import { Turn } from '../../../lib/private/anchors/turn.js'
+import { AnchorDelay } from '../../../lib/private/anchors/anchor-delay.js'
 import { AuthorNumbers } from '../../../lib/private/author-numbers.js'
 import { Boxes } from '../../../lib/private/boxes.js'
 import { ClockCheck } from '../../../lib/private/clock-check.js'
 import { EventRing } from '../../../lib/private/event-ring.js'
 import { Group } from '../../../lib/private/group.js'
-import { Opener } from '../../../lib/private/opener.js'
-import { Sealer } from '../../../lib/private/sealer.js'
+import { Decryptor } from '../../../lib/private/decryptor.js'
+import { Encryptor } from '../../../lib/private/encryptor.js'
 import { Secret } from '../../../lib/private/secret.js'
 import { GaugeSender } from '../../../lib/protocol/sync/gauge.js'
 import { replacerOf } from '../../sim/plant.js'
@@ -31,13 +31,13 @@ export const replace = replacerOf({
   'the hash of a part': method(Boxes, (it) => it.partOf),
   'the associated data': method(Boxes, (it) => it['boundOf']),
   'the input of a nonce': method(Boxes, (it) => it['nonceSeedOf']),
-  'the fields that are sent': method(Sealer, (it) => it['fieldsOf']),
-  'the timeline that is sent': method(Sealer, (it) => it['timelineOf']),
-  'the message that a session gets': method(Opener, (it) => it['rebuilt']),
-  'the changes in a message of boxes': method(Opener, (it) => it['unboxed']),
-  'the messages for opened boxes': method(Opener, (it) => it['byKind']),
-  'the message for one kind': method(Opener, (it) => it['messageOf']),
-  'the known expiries': method(Opener, (it) => it['withKnown']),
+  'the fields that are sent': method(Encryptor, (it) => it['fieldsOf']),
+  'the timeline that is sent': method(Encryptor, (it) => it['timelineOf']),
+  'the message that a session gets': method(Decryptor, (it) => it['rebuilt']),
+  'the changes in a message of boxes': method(Decryptor, (it) => it['unboxed']),
+  'the messages for opened boxes': method(Decryptor, (it) => it['byKind']),
+  'the message for one kind': method(Decryptor, (it) => it['messageOf']),
+  'the known expiries': method(Decryptor, (it) => it['withKnown']),
   'whether a number is taken': method(AuthorNumbers, (it) => it['isTaken']),
   "the options of a member's core": method(Group, (it) => it.adapt),
   'the encryption of a core': method(Group, (it) => it.attach),
@@ -56,8 +56,8 @@ export const replace = replacerOf({
   'whether an absent member is served': method(RepairPlan, (it) => it.isServed),
   'the names of a small exchange': method(Exchange, (it) => it['expiringNames']),
   'the anchor of a lone write': method(Anchors, (it) => it['accompany']),
-  'the wait before an answer': method(Turn, (it) => it.answerMs),
-  'the wait of transient writes': getter(Turn, (it) => it.deferralMs),
+  'the wait before an answer': method(AnchorDelay, (it) => it.answerMs),
+  'the wait of transient writes': getter(AnchorDelay, (it) => it.deferralMs),
   'whether a change can wait': method(Anchors, (it) => it['canDefer']),
   'whether kinds are equal': method(Comparison, (it) => it['knowsSameKinds']),
   'the cell of an event': method(EventRing, (it) => it.addressOf),

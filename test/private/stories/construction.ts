@@ -6,7 +6,7 @@ import { Boxes, type Content, type ClearFields } from '../../../lib/private/boxe
 import { nonceBytes, type Cipher } from '../../../lib/private/cipher.js'
 import { openGroup } from '../../../lib/entries/private.js'
 import { nodeCipher } from '../../../lib/private/node-cipher.js'
-import { Sealer } from '../../../lib/private/sealer.js'
+import { Encryptor } from '../../../lib/private/encryptor.js'
 import { Secret } from '../../../lib/private/secret.js'
 import type { Frame } from '../../../lib/protocol/wire/message.js'
 import { codeOf } from '../../support/thrown.js'
@@ -31,7 +31,7 @@ export const constructionStories = {
 
   'sends no message that a later version of the session may add': {
     right: [{ t: [1, 0, 0] }],
-    play: async () => new Sealer(await openBoxes(), limits).seal([{ later: 'SECRET' }, { t: [1, 0, 0] }] as Frame)
+    play: async () => new Encryptor(await openBoxes(), limits).encrypt([{ later: 'SECRET' }, { t: [1, 0, 0] }] as Frame)
   },
 
   'spends no second nonce when another pub asks for the same change': {

@@ -315,17 +315,17 @@ const ofOpenRooms: Mutation[] = [
   {
     name: 'a room has no peer between two sessions',
     foundBy: 'shows one steady peer, and exchanges writes, when open rooms take turns',
-    patches: [replace('how a session becomes a stand-in', () => () => null)]
+    patches: [replace('how a session is parked', () => () => null)]
   },
   {
-    name: 'a stand-in ignores news',
+    name: 'a parked session ignores news',
     foundBy: 'doubts its peer when a room without a session cannot fetch a change',
-    patches: [replace('how a stand-in becomes outdated', () => nothing)]
+    patches: [replace('how a parked session becomes outdated', () => nothing)]
   },
   {
-    name: "a stand-in's requests are discarded",
+    name: "a parked session's requests are discarded",
     foundBy: 'fetches an author when follow is called in a room without a session',
-    patches: [replace("whether a stand-in's frame is routine", () => () => true)]
+    patches: [replace("whether a parked session's frame is routine", () => () => true)]
   },
   {
     name: "sessions are not told of their stream's silence",

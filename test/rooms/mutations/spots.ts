@@ -16,12 +16,12 @@ import { ExpectedPeers } from '../../../lib/rooms/wire/expected-peers.js'
 import { Link } from '../../../lib/rooms/wire/link.js'
 import { LoadPace } from '../../../lib/rooms/wire/load-pace.js'
 import { Outbox } from '../../../lib/rooms/wire/outbox.js'
-import { Pulse } from '../../../lib/rooms/wire/pulse.js'
+import { StreamHeartbeat } from '../../../lib/rooms/wire/stream-heartbeat.js'
 import { ServingEnd } from '../../../lib/rooms/wire/serving-end.js'
-import { StandIn } from '../../../lib/rooms/wire/stand-in.js'
+import { ParkedSession } from '../../../lib/rooms/wire/parked-session.js'
 import { Streams } from '../../../lib/rooms/wire/streams.js'
 import { Task } from '../../../lib/rooms/wire/task.js'
-import { Turns } from '../../../lib/rooms/wire/turns.js'
+import { SessionSlots } from '../../../lib/rooms/wire/session-slots.js'
 import { WantingEnd } from '../../../lib/rooms/wire/wanting-end.js'
 import { replacerOf } from '../../sim/plant.js'
 import { getter, method, type Spot } from '../../sim/spot.js'
@@ -61,9 +61,9 @@ export const replace = replacerOf({
   'whether two words finish a session': method(WantingEnd, (it) => it['isFinished']),
   'what follows from news after a shut': method(WantingEnd, (it) => it['noteLateNews']),
   'what follows from the shut of a peer': method(WantingEnd, (it) => it.takeShut),
-  'which sessions make way': method(Turns, (it) => it.sessionsToEnd),
-  'how many sessions may be open': method(Turns, (it) => it['widthAfter']),
-  'whether a stream has no backlog': getter(Turns, (it) => it['hasNoBacklog']),
+  'which sessions make way': method(SessionSlots, (it) => it.sessionsToEnd),
+  'how many sessions may be open': method(SessionSlots, (it) => it['widthAfter']),
+  'whether a stream has no backlog': getter(SessionSlots, (it) => it['hasNoBacklog']),
   'how a frame is withdrawn': method(Outbox, (it) => it.withdraw),
   'how a pause grows': method(Task, (it) => it.lengthenPause),
   'how a peer is woken': method(ServingEnd, (it) => it.tell),
@@ -75,10 +75,10 @@ export const replace = replacerOf({
   'which peers a room expects': method(ExpectedPeers, (it) => it.review),
   'which lost peers a room expects': method(ExpectedPeers, (it) => it['lost']),
   'how a session is kept': method(ServingEnd, (it) => it.keep),
-  'how a session becomes a stand-in': method(Channel, (it) => it.leaveStandIn),
-  'how a stand-in becomes outdated': method(StandIn, (it) => it.outdate),
-  "whether a stand-in's frame is routine": method(StandIn, (it) => it['isRoutine']),
-  "how a stream's silence is noticed": method(Pulse, (it) => it.check),
+  'how a session is parked': method(Channel, (it) => it.park),
+  'how a parked session becomes outdated': method(ParkedSession, (it) => it.outdate),
+  "whether a parked session's frame is routine": method(ParkedSession, (it) => it['isRoutine']),
+  "how a stream's silence is noticed": method(StreamHeartbeat, (it) => it.check),
   'whether a session needs pings': method(RoomSession, (it) => it['needsPings']),
   'whether a waiting room is overdue': method(DueRooms, (it) => it['isOverdue']),
   'how the last writes are delivered': method(Streams, (it) => it.deliver),

@@ -62,13 +62,13 @@ function handleOf(call: Call): KeptNode {
   return {
     initial: null,
     get value() {
-      return call.keeper.node.handle.value
+      return call.runner.node.handle.value
     },
     subscribe: (listener) => call.follow().node.handle.subscribe(listener),
     status: {
       initial: withoutNode,
       get value() {
-        return call.keeper.status.handle.value
+        return call.runner.status.handle.value
       },
       subscribe: (listener) => call.follow().status.handle.subscribe(listener)
     },

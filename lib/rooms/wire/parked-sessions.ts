@@ -1,17 +1,17 @@
 /**
- * Keeps the stand-ins (stand-in.ts) of a wanting end: at most one for each room.
+ * Keeps the parked sessions of a wanting end: at most one for each room.
  */
 import type { RoomCache } from '../room-cache.js'
 import type { Channel } from './channel.js'
-import type { StandIn } from './stand-in.js'
+import type { ParkedSession } from './parked-session.js'
 import type { WantingEnd } from './wanting-end.js'
 
-export class StandIns {
-  readonly #byName = new Map<string, StandIn>()
+export class ParkedSessions {
+  readonly #byName = new Map<string, ParkedSession>()
 
   constructor(private readonly cache: RoomCache, private readonly end: Pick<WantingEnd, 'news' | 'sessionOf'>) {}
 
-  get(name: string): StandIn | undefined {
+  get(name: string): ParkedSession | undefined {
     return this.#byName.get(name)
   }
 
@@ -27,13 +27,13 @@ export class StandIns {
   adopt(channel: Channel): void {
     const { name } = channel
     if (!this.cache.isHeld(name) || this.has(name)) return
-    const standIn = channel.leaveStandIn({
+    const parked = channel.park({
       spoke: () => (this.cache.isHeld(name) ? this.end.news(name) : this.get(name)?.end()),
       ended: () => {
         this.#byName.delete(name)
         this.end.sessionOf(name)?.setHidden(false)
       }
     })
-    if (standIn !== null) this.#byName.set(name, standIn)
+    if (parked !== null) this.#byName.set(name, parked)
   }
 }

@@ -14,7 +14,7 @@ import { turnAway, type Why } from '../../transport/turn-away.js'
 import type { Room, Visit } from '../room.js'
 import type { Rooms } from '../rooms.js'
 
-export class Tenant {
+export class RoomServer {
   isHolding = false
   /** Null until the room and the server's code are loaded, and for a group's room. */
   #server: ClientServer | null = null
@@ -31,7 +31,7 @@ export class Tenant {
     private readonly rooms: Rooms,
     private readonly room: Room,
     private readonly isNew: boolean,
-    private readonly onSize: (tenant: Tenant) => void
+    private readonly onSize: (server: RoomServer) => void
   ) {}
 
   /** The clients that are connected, or wait. */

@@ -23,7 +23,7 @@ import { areEqual, NodeWatch, withoutNode, type NodeStatus } from './status.js'
 
 export type OptionsOfTurn = () => KeptNodeOptions | PromiseLike<KeptNodeOptions>
 
-export class Keeper {
+export class NodeRunner {
   readonly node = new Published<SmallNode | null>(null, { read: () => this.#running?.node ?? null, onError: report })
   readonly status = new Published(withoutNode, { read: () => this.#readStatus(), onError: report })
   #running: { node: SmallNode; watch: NodeWatch } | null = null
@@ -55,7 +55,7 @@ export class Keeper {
     this.#begin()
   }
 
-  /** Whether nobody has had a node of this keeper, or listens for one. */
+  /** Whether nobody has had a node of this runner, or listens for one. */
   get isUnused(): boolean {
     return !this.#hasHadNode && !this.node.hasSubscribers && !this.status.hasSubscribers
   }

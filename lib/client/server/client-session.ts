@@ -23,7 +23,7 @@ import type { Store } from '../../host/store/store.js'
 import type { Connection } from '../../transport/connection.js'
 import type { KindView } from './kind-view.js'
 import { ListSubscription } from './list-subscription.js'
-import { GuestPresence } from './presence.js'
+import { ClientPresence } from './presence.js'
 import { RankedSubscription } from './ranked-subscription.js'
 import { parseRequest, selectionIn } from './requests.js'
 import { SetSubscription, type SetWatchers } from './set-watchers.js'
@@ -31,19 +31,19 @@ import { ClientSocket } from './socket.js'
 import { NameSubscription, type Feed, type RowReader } from './subscription.js'
 import type { Writes } from './writes.js'
 
-/** What a guest needs of its server. */
-export interface GuestContext {
+/** What a client's session needs of its server. */
+export interface ClientSessionContext {
   readonly store: Store
   readonly sets: SetWatchers
   view(kind: Kind): KindView
-  /** Makes writes, or passes them to their server. The answer goes to `guest.answer`. */
-  write(guest: Guest, writes: Do): void
+  /** Makes writes, or forwards them to their server. The answer goes to `client.answer`. */
+  write(client: ClientSession, writes: Do): void
   /** The client has sent its first message. */
-  greeted(guest: Guest): void
-  /** Includes the guest in the next round. `isAwaited`: the client waits for an answer. */
-  schedule(guest: Guest, isAwaited: boolean): void
-  /** Ends the guest's connection. `error` is null after a normal end. */
-  fail(guest: Guest, error: unknown): void
+  greeted(client: ClientSession): void
+  /** Includes the client in the next round. `isAwaited`: the client waits for an answer. */
+  schedule(client: ClientSession, isAwaited: boolean): void
+  /** Ends the client's connection. `error` is null after a normal end. */
+  fail(client: ClientSession, error: unknown): void
 }
 
 const heartbeat = '{}\n\n'
@@ -55,9 +55,9 @@ const ping = '{"ping":true}\n\n'
  */
 const stepsMax = 2 * listsMax * lastMax
 
-export class Guest implements RowReader {
+export class ClientSession implements RowReader {
   readonly socket: ClientSocket
-  readonly presence: GuestPresence
+  readonly presence: ClientPresence
   readonly visitor: Visitor
   /** When the last message arrived, or the connection was accepted. */
   heardAt: number
@@ -66,7 +66,7 @@ export class Guest implements RowReader {
   isInRound = false
   /** The number of names that the last `beginRound` looked at. */
   steps = 0
-  /** Whether a round has skipped this guest, because its connection was full. */
+  /** Whether a round has skipped this client, because its connection was full. */
   #isSkipped = false
   #hasHello = false
   /** Whether a message was sent since the last `beat`. */
@@ -82,7 +82,7 @@ export class Guest implements RowReader {
 
   /** `link` counts this connection against the limits. `writes` has the client's rights. */
   constructor(
-    private readonly server: GuestContext,
+    private readonly server: ClientSessionContext,
     readonly connection: Connection,
     readonly link: Link,
     readonly hello: Pick<Hello, 'visit' | 'server'>,
@@ -90,7 +90,7 @@ export class Guest implements RowReader {
   ) {
     this.heardAt = server.store.core.time.now()
     this.visitor = link.address ?? Symbol()
-    this.presence = new GuestPresence(server.store)
+    this.presence = new ClientPresence(server.store)
     this.socket = new ClientSocket(connection, server.store.core, {
       frame: (frame) => this.#onFrame(frame),
       drain: () => {
@@ -135,7 +135,7 @@ export class Guest implements RowReader {
 
   /**
    * Returns the pieces of the next message, from the current values; none if nothing is new. Returns
-   * null while the connection is full. The guest then asks for a round when it has space again.
+   * null while the connection is full. The client then asks for a round when it has space again.
    */
   beginRound(): string[] | null {
     this.isInRound = this.socket.isReady
@@ -255,7 +255,7 @@ export class Guest implements RowReader {
     if (kind === 'set' && takesChanges) return new SetSubscription(key, name, this.server.sets, this)
     if (last === 0) return new NameSubscription(key, name, view, this)
     const selection = selectionIn(topic)
-    if (selection.isByValue) return new RankedSubscription(key, selection, view.catalog.guestRankings, this)
+    if (selection.isByValue) return new RankedSubscription(key, selection, view.catalog.clientRankings, this)
     return new ListSubscription(key, selection, view, this)
   }
 

@@ -1,10 +1,10 @@
 /**
- * Passes a client's writes to the server that first got them, and brings back its answer.
+ * Forwards a client's writes to the server that first got them, and brings back its answer.
  *
  * Only that server knows whether it has made the writes. Nothing here is retried: the client sends
  * its writes again until it has an answer.
  *
- * A signed host neither passes writes nor takes them. Packets have no signature, and a relay that
+ * A signed host neither forwards writes nor takes them. Packets have no signature, and a relay that
  * reaches two devices of one identity can forward their proofs. It could then have anything signed.
  */
 import type { Did, Do, WireWrite } from '../../protocol/wire/client-messages.js'
@@ -20,7 +20,7 @@ import { onceOnlyNameOf, Writes } from './writes.js'
 export interface ServerLinks {
   /** Returns the session of the link to a host, if there is one. */
   session(host: string): Session | undefined
-  /** Sends a packet on `passingChannel`, or drops it. */
+  /** Sends a packet on `forwardingChannel`, or drops it. */
   send(host: string, packet: Json): void
 }
 
@@ -39,24 +39,24 @@ type Load = { count: number; length: number }
 const questionsMax = 200
 const lengthMax = 100_000
 
-export class Passing {
+export class WriteForwarder {
   readonly #questions = new Map<number, Question>()
   readonly #loads = new Map<string, Load>()
   #count = 0
 
   constructor(private readonly store: Store, private readonly visits: Visits, private readonly links: ServerLinks) {}
 
-  /** Passes writes to `host`, if it is linked and may read their names. */
-  pass(host: string, [visit, server, known, first, writes]: Do, asker: Asker): void {
+  /** Forwards writes to `host`, if it is linked and may read their names. */
+  forward(host: string, [visit, server, known, first, writes]: Do, asker: Asker): void {
     const { time, limits } = this.store.core
     const session = this.store.replica.signing === null ? this.links.session(host) : undefined
-    // A client moves its register writes to the current visit, so those are not passed.
-    const canPass = (write: WireWrite): boolean => {
+    // A client moves its register writes to the current visit, so those are not forwarded.
+    const canForward = (write: WireWrite): boolean => {
       const name = onceOnlyNameOf(write)
       return name === null ? !Array.isArray(write) : session?.permit?.allows('read', name.kind, name.text) !== false
     }
     const load = this.#loads.get(host) ?? { count: 0, length: 0 }
-    if (session === undefined || !writes.every(canPass) || load.count >= questionsMax) return
+    if (session === undefined || !writes.every(canForward) || load.count >= questionsMax) return
     const id = this.#count += 1
     const checked = writes.map((write) => asker.writes.refusalOf(write) ?? write) as Json
     const packet = { id, do: [visit, server, known, first, checked] }

@@ -16,13 +16,13 @@ type Of<Type extends Parsed['type']> = Extract<Parsed, { type: Type }>
 /** A received change. `content` is null for a bad box. */
 export type Opened = ClearFields & { content: Content | null }
 
-export class Opener {
+export class Decryptor {
   readonly numbers = new AuthorNumbers(this.limits.authorsMax)
 
   constructor(private readonly boxes: Boxes, private readonly limits: Limits) {}
 
   /** Takes the validated messages of one frame. */
-  open(messages: readonly Parsed[]): Soon<Parsed[]> {
+  decrypt(messages: readonly Parsed[]): Soon<Parsed[]> {
     const lists = messages.map((message): Soon<Parsed[]> => {
       return message.type === 'change' ? this.unboxed(message) : [this.rebuilt(message)]
     })

@@ -27,18 +27,18 @@ const listed = [
   ['proof'] satisfies (keyof KeyProof)[]
 ]
 
-export class Sealer {
+export class Encryptor {
   private readonly numbers = new AuthorNumbers(this.limits.authorsMax)
 
   constructor(private readonly boxes: Boxes, private readonly limits: Limits, private readonly ring?: EventRing) {}
 
   /** The given frame is not modified, because other sessions may send it too. */
-  seal(frame: Frame): Soon<Frame> {
+  encrypt(frame: Frame): Soon<Frame> {
     // Packing for a peer that has asked for ASCII hides nothing.
-    if (isPacked(frame)) return after(this.seal(unpack(frame, this.limits.frameDepthMax) as Frame), asAscii)
+    if (isPacked(frame)) return after(this.encrypt(unpack(frame, this.limits.frameDepthMax) as Frame), asAscii)
     parseBodies(frame)
     const messages = [frame].flat().flatMap((message) => ('c' in message ? this.boxed(message) : this.rebuilt(message) ?? []))
-    return after(all<Message>(messages), (sealed) => (Array.isArray(frame) ? sealed : sealed[0] ?? []))
+    return after(all<Message>(messages), (encrypted) => (Array.isArray(frame) ? encrypted : encrypted[0] ?? []))
   }
 
   /** Returns null for a message that is not listed. */
@@ -68,12 +68,12 @@ export class Sealer {
     const parts = addresses.map((address) => this.boxes.partOf(...address))
     const columns = all([all(this.namesOf(addresses)), all(parts), all(changes.map((change) => this.boxes.seal(...change)))])
     return after(columns, ([names = [], hashedParts = [], bodies = []]) => {
-      const sealed: Changes = { s, k: boxKind, q, n: names, c: bodies }
-      if (p !== undefined) sealed.p = hashedParts
-      if (e !== undefined) sealed.e = e
+      const encrypted: Changes = { s, k: boxKind, q, n: names, c: bodies }
+      if (p !== undefined) encrypted.p = hashedParts
+      if (e !== undefined) encrypted.e = e
       const timeline = this.timelineOf(message)
-      if (timeline !== undefined) sealed.i = timeline
-      return sealed
+      if (timeline !== undefined) encrypted.i = timeline
+      return encrypted
     })
   }
 

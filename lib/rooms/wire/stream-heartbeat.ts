@@ -18,7 +18,7 @@ const fewSessions = 32
 /** A session that relies on the stream's heartbeat. */
 type Relying = { standAlone(): void }
 
-export class Pulse {
+export class StreamHeartbeat {
   isSilent = false
   /** When the stream was last found silent. */
   noticedAt = -Infinity

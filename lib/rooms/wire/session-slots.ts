@@ -1,6 +1,6 @@
 /**
- * Tracks the sessions of a wanting end that take turns: how many may run, and which make way. A session
- * that the peer keeps is not among them.
+ * Limits how many sessions of a wanting end run at the same time, and chooses those that make way. A
+ * session has its slot for one *turn*. A session that the peer keeps needs no slot.
  */
 import type { Channel } from './channel.js'
 import type { StreamContext } from './context.js'
@@ -27,7 +27,7 @@ export function isUnfinished({ channel, hasLateNews }: Attempt): boolean {
   return hasLateNews || !(channel.isShut ? channel.wasDone : channel.isCaughtUp() && channel.session?.isAsking === false)
 }
 
-export class Turns {
+export class SessionSlots {
   readonly #attempts = new Set<Attempt>()
   /** The sessions that may be open now: `sessionsMax`, or fewer on a slow link. */
   #width: number
@@ -75,7 +75,7 @@ export class Turns {
     if (cache.isHeld(name) && !isShut && session?.isLive === true) this.outbox.say('keep', number)
   }
 
-  /** Takes the peer's agreement, and returns whether it frees a turn. */
+  /** Takes the peer's agreement, and returns whether it frees a slot. */
   keep(attempt: Attempt): boolean {
     const { keptMax, sessionsMax } = this.context.limits
     if (keptMax === 0 || !this.#attempts.has(attempt)) return false

@@ -1,29 +1,34 @@
 /**
- * Keeps an open room's last session after its channel was shut, so that the room still knows its peer.
+ * Keeps an open room's last session *parked* after its channel was shut, so that the room still knows
+ * its peer.
  *
  * A peer shuts channels when it needs the place, and sends `wake` if the room changes later. Until
  * then, what the session knows stays true, and so do `coherent`, `settled` and `peers()`. Its frames go
- * nowhere: if it has something to say, the room gets a new session. An *outdated* stand-in falls
+ * nowhere: if it has something to say, the room gets a new session. An *outdated* parked session falls
  * silent, unless that session replaces it in time.
  */
 import { ignore, type SourceCallback } from '../../base/pull.js'
 import type { Frame } from '../../protocol/wire/message.js'
 import type { RoomSession } from '../room-session.js'
 
-export interface StandInListener {
+export interface ParkedSessionListener {
   /** The session has something to tell its peer, or to ask. */
   spoke(): void
   ended(): void
 }
 
-export class StandIn {
+export class ParkedSession {
   #isOutdated = false
   #isClosing = false
   #isEnded = false
   readonly #unwatch: () => void
 
   /** @param isReading whether the channel has an open read, whose answer it will pass to `take` */
-  constructor(private readonly session: RoomSession, private isReading: boolean, private readonly listener: StandInListener) {
+  constructor(
+    private readonly session: RoomSession,
+    private isReading: boolean,
+    private readonly listener: ParkedSessionListener
+  ) {
     // A closing room waits until the session's bye was read.
     this.#unwatch = session.onClose(() => {
       this.#isClosing = true

@@ -5,7 +5,7 @@
 import type { RoomSession } from '../room-session.js'
 import type { WantingEnd } from './wanting-end.js'
 
-export class Goal {
+export class SyncWait {
   /** The rooms that are not there yet. */
   readonly left: Set<string>
   readonly #marks = new WeakMap<RoomSession, () => boolean>()

@@ -25,7 +25,7 @@ const leadMs = 90_000
 /** A member with only transient writes still writes an anchor this often. */
 const periodMs = 15 * minuteMs
 
-export class Turn {
+export class AnchorDelay {
   /** When the last ordinary change was stored, or the last session came into sync. */
   activeAt = -Infinity
   #wroteAt: number | null = null
