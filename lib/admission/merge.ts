@@ -12,7 +12,7 @@ import { Ledger, type Change, type OwnerEntry, type Quota, type RoomEntry } from
 const dataOrder: readonly RoomEntry['data'][] = ['kept', 'released', 'deleted']
 
 /** One continuation of the common records, with the entries that it has written for each name. */
-class Side {
+class MergeSide {
   readonly owners = new Map<string, OwnerEntry[]>()
   readonly rooms = new Map<string, RoomEntry[]>()
 
@@ -39,8 +39,8 @@ class Side {
 export function mergeLost(common: readonly Change[], lost: readonly Change[], newer: readonly Change[]): Change {
   const base = new Ledger()
   for (const change of common) base.apply(change)
-  const lostSide = new Side(lost)
-  const newerSide = new Side(newer)
+  const lostSide = new MergeSide(lost)
+  const newerSide = new MergeSide(newer)
   const owners = [...lostSide.owners].map(([name, entries]) => {
     return mergeOwner(base.owner(name), entries, newerSide.owners.get(name)?.at(-1))
   })
@@ -59,7 +59,7 @@ function mergeOwner(base: OwnerEntry, lost: OwnerEntry[], newer: OwnerEntry | un
   }
 }
 
-function mergeRooms(base: Ledger, lost: Side, newer: Side): RoomEntry[] {
+function mergeRooms(base: Ledger, lost: MergeSide, newer: MergeSide): RoomEntry[] {
   const merged = new Map<string, RoomEntry>()
   const rivals: RoomEntry[] = []
   for (const [room, entries] of lost.rooms) {
@@ -81,7 +81,7 @@ function mergeRooms(base: Ledger, lost: Side, newer: Side): RoomEntry[] {
 }
 
 /** Decides about a room that both sides have changed. */
-function isNewerWinning(room: string, base: Ledger, lost: Side, newer: Side): boolean {
+function isNewerWinning(room: string, base: Ledger, lost: MergeSide, newer: MergeSide): boolean {
   const known = [base.room(room) ?? [], lost.rooms.get(room) ?? []].flat()
   const written = newer.rooms.get(room) ?? []
   const ours = lastOf(known)
@@ -99,7 +99,7 @@ function isNewerWinning(room: string, base: Ledger, lost: Side, newer: Side): bo
 }
 
 /** Returns the rooms to which only the losing side has moved a group. A renewed group has another id, and goes on. */
-function rivalsOf(entry: RoomEntry, loser: Side, winner: Side): RoomEntry[] {
+function rivalsOf(entry: RoomEntry, loser: MergeSide, winner: MergeSide): RoomEntry[] {
   return loser.successorsOf(entry).filter(({ id, room }) => id === entry.id && !winner.rooms.has(room))
 }
 

@@ -44,7 +44,7 @@ export type GroupsHandle<Value> = {
 }
 
 /** A published value that is compared by its content. */
-export class Compared<Value> extends Published<Value> {
+export class PublishedByContent<Value> extends Published<Value> {
   #value: Value
 
   constructor(initial: Value, onError: (error: unknown) => void) {

@@ -13,7 +13,7 @@ import { coreOptionsOf, type Load, type RoomLoader } from '../rooms/loader.js'
 import { NameQueues } from '../rooms/loads/name-queues.js'
 import type { RoomOptions, RoomsOptions } from '../rooms/options.js'
 import { highestBytesMax, type Sharing } from '../rooms/storage/shared.js'
-import { Comparisons } from './comparisons.js'
+import { RoomComparisons } from './room-comparisons.js'
 import { LogJournal } from './log-journal.js'
 import type { LogContext } from './room-log.js'
 import { AdmissionTable } from './sql/admission-table.js'
@@ -28,7 +28,7 @@ export class SharedLoader implements RoomLoader, Sharing {
   readonly #work = new NameQueues()
   readonly #clock: HostClock
   readonly #context: LogContext
-  readonly #comparisons: Comparisons
+  readonly #comparisons: RoomComparisons
 
   constructor(
     context: Omit<LogContext, 'slicer'>,
@@ -39,7 +39,7 @@ export class SharedLoader implements RoomLoader, Sharing {
     this.admissions = new AdmissionTable(context.tables.database)
     this.#clock = new HostClock(given.time ?? realTime, given.now ?? Date.now)
     this.#context = { ...context, slicer: this.#clock.slicer }
-    this.#comparisons = new Comparisons(context.tables, onError)
+    this.#comparisons = new RoomComparisons(context.tables, onError)
   }
 
   /** Any room may exist. */

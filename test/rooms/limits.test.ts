@@ -2,7 +2,7 @@
  * Tests each limit of rooms at its value, and one past it.
  */
 import test from 'tape'
-import { Sized } from '../../lib/protocol/wire/size.js'
+import { FrameSize } from '../../lib/protocol/wire/size.js'
 import { createSecret, openGroup, pubOptions } from '../../lib/entries/private.js'
 import { roomLimits } from '../../lib/entries/rooms.js'
 import { thrown } from '../support/thrown.js'
@@ -162,7 +162,7 @@ test('bounds the loads of all streams together by allLoadsPerSecondMax', async (
 test('stops reading while queuedMax bytes wait for a room, and reads on when they are gone', async (t) => {
   const sized = (bytes: number): object => {
     const frame = { t: [1, 0, 0] }
-    Sized.note(frame, bytes)
+    FrameSize.note(frame, bytes)
     return frame
   }
   for (const [bytes, pongs] of [[4_999, 1], [5_000, 0]] as const) {

@@ -2,7 +2,7 @@
  * Records what honest identities did in a random history, and checks each host's cells against that.
  */
 import { ok } from 'node:assert'
-import { Written } from '../../lib/protocol/kinds/register.js'
+import { RegisterWrite } from '../../lib/protocol/kinds/register.js'
 import type { Change } from '../../lib/protocol/log/change.js'
 import { weightOf } from '../../lib/protocol/replica/quota.js'
 import { isRemoval } from '../../lib/protocol/signed/footprints.js'
@@ -123,7 +123,7 @@ export class Witness {
     }
     // A set's clear and a register's marker may be replaced by those of another life.
     const place = `${identity} ${kind.replace('-', '')} ${text}`
-    const stamp = kind === 'register' && body instanceof Written ? body.stamp : NaN
+    const stamp = kind === 'register' && body instanceof RegisterWrite ? body.stamp : NaN
     const now = Object.assign(before ?? {}, { seq, endsAt, identity, place, part, stamp, isGone: false })
     seen.set(key, now)
     if (kind === 'set' && part === '') this.#removed.add(`${place}#clear`)

@@ -15,7 +15,7 @@ import { foeKinds, foes } from '../../lib/sim/adversaries/foes.js'
 import type { FoeKind, Foes, FoesOptions } from '../../lib/sim/adversaries/foes.js'
 import type { AdversaryLink } from '../../lib/sim/adversaries/adversary-link.js'
 import type { Session } from '../../lib/protocol/sync/session.js'
-import type { Written } from '../../lib/protocol/kinds/register.js'
+import type { RegisterWrite } from '../../lib/protocol/kinds/register.js'
 import { limits, spareFor } from '../../lib/base/limits.js'
 import type { Limits } from '../../lib/base/limits.js'
 import { faultsIn, from, seedsOf, toldOf } from './seeds.js'
@@ -285,7 +285,7 @@ test('repairs a missing change by an audit when an adversary forwards a part and
   α.store.register('first').write(1)
   α.store.register('second').write(2)
   const second = [...replicaOf(α.store).log.cells()].find(({ name }) => name.text === 'second')
-  hand.say({ s: [1, idOf(α)], k: 'register', q: [3], n: ['second'], c: [[(second?.body as Written).stamp, 2]] })
+  hand.say({ s: [1, idOf(α)], k: 'register', q: [3], n: ['second'], c: [[(second?.body as RegisterWrite).stamp, 2]] })
   hand.say({ a: { [idOf(α)]: 3 }, u: hand.said, y: true })
   network.run(2_000)
   network.heal()

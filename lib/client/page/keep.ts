@@ -20,7 +20,7 @@ export interface KeepEvents {
   error(error: GossipError): void
 }
 
-export class Keep {
+export class OutboxStorage {
   /** The number of running searches for the writes of closed pages. */
   #adopting = 0
   #saving = 0

@@ -8,7 +8,7 @@ import type { Time } from '../../base/time.js'
 import type { Answer, Hello } from '../../protocol/wire/client-messages.js'
 import type { Connect } from './address.js'
 import { fullError } from './checks.js'
-import { Keep } from './keep.js'
+import { OutboxStorage } from './keep.js'
 import { followLifeCycle } from './life-cycle.js'
 import { isTooNew, WriteOutbox } from './outbox.js'
 import { writesOf, type Pending, type PendingIndex, type Write } from './pending.js'
@@ -61,7 +61,7 @@ export class Replicator implements ValueContext {
   readonly link: ServerLink | null
   readonly #subscriptions = new Subscriptions((error) => this.#time.soon(() => this.#events.error(error)))
   readonly #announcements = new Announcements()
-  readonly #keep: Keep | null
+  readonly #outboxStorage: OutboxStorage | null
   /** The end of the names of presence on this connection. */
   #suffix = ''
   /** See life-cycle.ts for `leaving` and `suspended`. */
@@ -79,7 +79,7 @@ export class Replicator implements ValueContext {
     this.#events = events
     this.clock = new ServerClock(scope)
     this.outbox = new WriteOutbox(this.clock)
-    this.#keep = keep === undefined ? null : new Keep(scope, time, keep, this.outbox, {
+    this.#outboxStorage = keep === undefined ? null : new OutboxStorage(scope, time, keep, this.outbox, {
       change: () => {
         this.#bump(null)
         this.#flush()
@@ -115,14 +115,14 @@ export class Replicator implements ValueContext {
 
   /** Whether the first `added` writes are answered. A suspended page has left its writes to `keep`. */
   isSettled(added = Infinity): boolean {
-    return !this.outbox.awaits(added) && !this.#keep?.isAdopting && this.#state !== 'suspended'
+    return !this.outbox.awaits(added) && !this.#outboxStorage?.isAdopting && this.#state !== 'suspended'
   }
 
   /** Starts to dial, unless that has happened. */
   start(): void {
     const { link } = this
     if (this.#state !== 'idle' || link === null) return
-    this.#stopFollowing = followLifeCycle(this.#scope, this.#keep !== null, {
+    this.#stopFollowing = followLifeCycle(this.#scope, this.#outboxStorage !== null, {
       leave: () => {
         if (this.#isActive) this.#state = 'leaving'
         this.#flush()
@@ -164,7 +164,7 @@ export class Replicator implements ValueContext {
     this.outbox.add(write, write.kind === 'register' ? Math.max(above, this.#subscriptions.stampOf(write)) : 0)
     this.#bump(write)
     this.#flushSoon()
-    if (this.#state === 'suspended' && this.#keep !== null) return void this.#stop('suspended')
+    if (this.#state === 'suspended' && this.#outboxStorage !== null) return void this.#stop('suspended')
     // A list that sees every write need not be sorted again.
     this.#subscriptions.notify((value) => value.isList || value.covers(write))
     this.#events.write()
@@ -194,7 +194,7 @@ export class Replicator implements ValueContext {
   }
 
   #run(): void {
-    if (!this.#isActive) this.#keep?.open()
+    if (!this.#isActive) this.#outboxStorage?.open()
     this.#state = 'running'
     this.link?.restart()
   }
@@ -204,7 +204,7 @@ export class Replicator implements ValueContext {
    * in the back/forward cache, another page may send them.
    */
   #stop(state: 'suspended' | 'closed'): Promise<unknown> | undefined {
-    const keep = this.#state === 'idle' ? null : this.#keep
+    const keep = this.#state === 'idle' ? null : this.#outboxStorage
     if (this.#isActive) this.#send(true)
     this.#state = state
     const left = keep?.leave()
@@ -229,13 +229,13 @@ export class Replicator implements ValueContext {
     const isLast = this.#state === 'leaving'
     this.#send(isLast)
     this.#refuseTooNew()
-    if (this.#isActive) void this.#keep?.save(isLast)
+    if (this.#isActive) void this.#outboxStorage?.save(isLast)
     if (this.link?.hello) this.#review()
   }
 
   /** Numbers the new writes, and sends all that the server lacks. `isLast`: nothing can wait. */
   #send(isLast: boolean): void {
-    const [keep, { link, outbox }] = [this.#keep, this]
+    const [keep, { link, outbox }] = [this.#outboxStorage, this]
     const hello = link?.hello
     // The writes of closed pages are older, and the first values should include them.
     if (!hello || (keep?.isAdopting && !isLast)) return
@@ -272,7 +272,7 @@ export class Replicator implements ValueContext {
       // An old write is first retried a few times, because the page may have been offline for a day.
       const overdue = ms < retryMsMax ? [] : this.outbox.overdue(hello, this.clock.now - unsureMs)
       this.outbox.retry(hello.visit)
-      void this.#keep?.adopt()
+      void this.#outboxStorage?.adopt()
       this.#onAnswer({ did: overdue.map((visit) => [visit, null]) })
       this.#flush()
     })

@@ -2,7 +2,7 @@
  * Passes an account to a second device by a link.
  *
  * Browsers and messengers remember links. So the link does not contain the account, but a key to an
- * encrypted copy, which the pub gives out once, within ten minutes (server/handovers.ts).
+ * encrypted copy, which the pub gives out once, within ten minutes (server/device-links.ts).
  */
 import type { Keys } from '../../entries/signed.js'
 import { post, type Login } from '../shared/login.js'

@@ -12,7 +12,7 @@ import { PhotoRows } from '../shared/photo-rows.js'
 import { checkKeysAreKept, keptValue, writeValue } from './data-folder.js'
 import { DiskSpace } from './disk-space.js'
 import { Gate } from './gate.js'
-import { Handovers } from './handovers.js'
+import { DeviceLinks } from './device-links.js'
 import { listen, type Listening, type MemberRoutes, type PublicRoutes } from './http.js'
 import { Logins } from './logins.js'
 import { Members, newFirstInvitation } from './members.js'
@@ -137,17 +137,17 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
     const rows = new PhotoRows(store, me)
     const files = new PhotoFiles(join(folder, 'photos'))
     const photos = new Photos(files, disk, rows, members, quotaBytes)
-    const [logins, handovers] = [new Logins(net, origins, members), new Handovers()]
+    const [logins, deviceLinks] = [new Logins(net, origins, members), new DeviceLinks()]
     http.serve({
       ...gate.publicRoutes, // An app of 0.9.0 may have a `/members` of its own.
       ...publicRoutes,
       ...logins.publicRoutes,
-      ...handovers.publicRoutes,
+      ...deviceLinks.publicRoutes,
       'GET /club/time': () => Date.now(),
       ...logins.guard({
         ...routes,
         ...photos.routes,
-        ...handovers.routes,
+        ...deviceLinks.routes,
         ...operatorRoutes({ operator: keys.id, store, members, files, disk, rows, invitationLink }),
         // The link is read before the wait, so that a removal meanwhile does not hand out its successor.
         'GET /club/me': async ({ member }) => ({ invitationLink: invitationLink(), pass: await members.passOf(member) })

@@ -15,7 +15,7 @@ import type { MemberList } from './member-list.js'
 
 type Entries = Map<string, MemberEntry>
 
-export class Exchange {
+export class MemberExchange {
   /** The last entry about each host that the peer sent, and that this host sent. */
   private readonly heard: Entries = new Map()
   private readonly told: Entries = new Map()

@@ -10,7 +10,7 @@
  */
 import { countBefore } from '../../base/binary-search.js'
 import type { Kind } from '../../protocol/kinds/kind.js'
-import { registers, Written } from '../../protocol/kinds/register.js'
+import { registers, RegisterWrite } from '../../protocol/kinds/register.js'
 import type { CellBlock, FrozenBodies } from '../../protocol/log/cells.js'
 import { offsetOf } from '../../protocol/log/rows.js'
 import type { Replica } from '../../protocol/replica/replica.js'
@@ -50,7 +50,7 @@ export class BodyEncoder {
   add(kind: Kind, part: string, body: unknown): number {
     const kindIndex = commonKinds.indexOf(kind.kind)
     const isNumber = typeof body === 'number' && kind.kind === 'counter'
-    const written = body instanceof Written && kind.kind === registers.kind ? body : null
+    const written = body instanceof RegisterWrite && kind.kind === registers.kind ? body : null
     const text = isNumber ? '' : written?.text ?? kind.encodeText?.(body) ?? JSON.stringify(kind.encode(body, part))
     if (kindIndex < 0) this.#others.push([this.#column.length, kind.kind, text])
     this.#column.push(isNumber ? body : undefined)
@@ -124,7 +124,7 @@ class Run {
   bodyAt(i: number, { parts }: CellBlock): unknown {
     const stamp = this.piece.stamps[i - this.from] as number
     const text = this.bytes.toString('utf8', this.#startOf(i), this.#startOf(i + 1))
-    if (stamp > firstKindMark) return new Written(stamp, text)
+    if (stamp > firstKindMark) return new RegisterWrite(stamp, text)
     return decode(this.kinds.kind(commonKinds[firstKindMark - stamp] as string), parts?.[i] ?? '', text)
   }
 

@@ -3,7 +3,7 @@
  */
 import { portionSteps, type Work } from '../../base/slices.js'
 import { countBefore } from '../../base/binary-search.js'
-import { registers, type Written } from '../../protocol/kinds/register.js'
+import { registers, type RegisterWrite } from '../../protocol/kinds/register.js'
 import { noRow, type Change } from '../../protocol/log/change.js'
 import { momentOf } from '../../protocol/log/expire-time.js'
 import type { Sorter } from '../../protocol/persistence/sorter.js'
@@ -38,7 +38,7 @@ export function* encodeKeys(names: NameEncoder, contents: Contents, { prefix, so
     const isSole = cells.length === 1 && names.twinOf(row) === noRow && !contents.hasExpiry(row)
     const cell = isSole ? contents.cellAt(cells[0] as number) : null
     const isLasting = cell !== null && momentOf(cell.expire) === Infinity
-    const key = sorter.bareKeyOf({ name, sole: isLasting ? cell.body as Written : null })
+    const key = sorter.bareKeyOf({ name, sole: isLasting ? cell.body as RegisterWrite : null })
     if (typeof key === 'string' && isLasting) addKey(lists, sorter.prefixOf(name), key, cells[0] as number)
     else if (key !== undefined) unsorted.push(row)
     steps += sortSteps

@@ -7,7 +7,7 @@
  *
  * This file writes the fields of the log's tables directly. Methods for that would be in every page's bundle.
  */
-import { Written } from '../../protocol/kinds/register.js'
+import { RegisterWrite } from '../../protocol/kinds/register.js'
 import type { Author } from '../../protocol/log/author.js'
 import { CellIndex } from '../../protocol/log/cell-index.js'
 import type { CellBlock } from '../../protocol/log/cells.js'
@@ -51,7 +51,7 @@ export function loadImage(replica: Replica, { pieces, runs }: Content, each: Eac
   loadHashTable(log.names, ofType(pieces, 'segment'), summary)
   summary.authors.forEach(({ ordinaryBytes }, i) => replica.quota.countBytes(authors[i] as Author, ordinaryBytes))
   blocks.forEach((piece, b) => countBlock(replica, piece, b << blockBits))
-  replica.kind('register').witness?.(new Written(summary.stampMax, null))
+  replica.kind('register').witness?.(new RegisterWrite(summary.stampMax, null))
   loadSeals(replica, blocks)
   if (summary.isScrubDue) replica.erasures.note()
   const shortcuts = new Shortcuts(replica, summary.isTidy)

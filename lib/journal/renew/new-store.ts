@@ -15,20 +15,20 @@ import type { Name } from '../../protocol/log/names.js'
 import { isMarkerKind, unmarked } from '../../protocol/log/marker-names.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Progress } from './options.js'
-import { newAdd, Values } from './values.js'
+import { newAdd, RenewedValues } from './values.js'
 
 type Cell = Pick<Change, 'author' | 'seq' | 'part' | 'expire' | 'body'>
 
 export class NewStore {
   /** The cells that were copied with their authors, because their kind is unknown. */
   copied = 0
-  readonly #values: Values
+  readonly #values: RenewedValues
   /** The new authors, and the index of the first one that has space. */
   readonly #authors: Author[]
   #current = 0
 
   constructor(readonly replica: Replica) {
-    this.#values = new Values(replica.clock())
+    this.#values = new RenewedValues(replica.clock())
     this.#authors = [replica.own]
   }
 

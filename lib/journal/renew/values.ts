@@ -7,7 +7,7 @@ import { DistinctKind } from '../../protocol/kinds/distinct.js'
 import { entryOf, ExpiringKind, type ExpiringEntry } from '../../protocol/kinds/expiring.js'
 import type { Kind } from '../../protocol/kinds/kind.js'
 import { integer } from '../../protocol/kinds/numbers.js'
-import { highestStamp, RegisterKind, Written } from '../../protocol/kinds/register.js'
+import { highestStamp, RegisterKind, RegisterWrite } from '../../protocol/kinds/register.js'
 import { clearPart, partOf, SetKind } from '../../protocol/kinds/set.js'
 import { WindowKind, type Counts } from '../../protocol/kinds/window.js'
 import type { Name } from '../../protocol/log/names.js'
@@ -21,13 +21,13 @@ export type PartValue = readonly [part: string, bodies: readonly unknown[]]
 /** Stands for the body of a set's add, which is the seq of its change. */
 export const newAdd = Symbol('add')
 
-export class Values {
+export class RenewedValues {
   constructor(private readonly now: number) {}
 
   /** Returns null for a kind that this version does not know. `kind` has the hosts' limits. */
   of(kind: Kind, name: Name): PartValue[] | null {
     if (kind instanceof CounterKind) return [['', this.counter(kind as CounterKind<unknown>, name)]]
-    if (kind instanceof RegisterKind) return [['', [new Written(highestStamp(name.cells()), kind.latest(name))]]]
+    if (kind instanceof RegisterKind) return [['', [new RegisterWrite(highestStamp(name.cells()), kind.latest(name))]]]
     if (kind instanceof SetKind) return ofSet(kind, name)
     if (kind instanceof BudgetKind) return [['', [ofBudget(kind, name)]]]
     if (kind instanceof WindowKind) return ofWindow(name)

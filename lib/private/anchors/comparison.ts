@@ -17,7 +17,7 @@ const lastingHours = 24
  */
 export type Difference = { readonly residue: number; readonly isInExpiring: boolean }
 
-export class Comparison {
+export class AnchorComparison {
   readonly mark: Mark
   readonly anchors: readonly Anchor[]
   readonly own: Anchor | undefined

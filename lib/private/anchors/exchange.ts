@@ -22,7 +22,7 @@ const expiringCellsMax = 256
 /** All changes, those of all expiring names, or those of the expiring names that this session has brought. */
 export type Scope = 'all' | 'expiring' | 'arrived'
 
-export class Exchange {
+export class RepairExchange {
   /** The end of the log when the session began. */
   readonly #beganAt: number
   #differs = false

@@ -11,7 +11,7 @@ import { isHiddenKind } from '../../protocol/replica/listing.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Parsed } from '../../protocol/wire/parse.js'
 import { anchorsIn, textOf, type Base } from './anchor.js'
-import type { Comparison, Difference } from './comparison.js'
+import type { AnchorComparison, Difference } from './comparison.js'
 
 /** After so many offline cells, no result counts as exact. */
 const cellsMax = 1_000
@@ -40,7 +40,7 @@ export class OfflineWrites {
   }
 
   /** Call for each anchor that is written while no session is in sync. Returns its base, if one is known. */
-  begin(found: Comparison): Base | null {
+  begin(found: AnchorComparison): Base | null {
     const base = this.baseOf(found)
     this.#isAhead = true
     this.#names = base === null ? null : this.#namesAfter(base.last)
@@ -54,7 +54,7 @@ export class OfflineWrites {
   }
 
   /** Call when a session is in sync. Returns null if nothing was written before it. */
-  end(found: Comparison): Estimate | null {
+  end(found: AnchorComparison): Estimate | null {
     const { own } = found
     // A room that was unloaded since its writes does not know that it is ahead. Only the anchors show it.
     const anchors = own?.base == null ? [] : found.anchorsAt(own.base.last)
@@ -69,7 +69,7 @@ export class OfflineWrites {
     return { differences: anchors.map((anchor) => found.differenceWithout(anchor, base, own)), isExact, hasLadder }
   }
 
-  private baseOf(found: Comparison): Base | null {
+  private baseOf(found: AnchorComparison): Base | null {
     const { own, mark } = found
     const last = own?.last ?? 0
     if (mark.textAt(last) === '') return emptyBase

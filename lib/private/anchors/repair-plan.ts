@@ -3,7 +3,7 @@
  * and so outlives a restart.
  */
 import { minuteOf, type Anchor, type Notes } from './anchor.js'
-import type { Comparison } from './comparison.js'
+import type { AnchorComparison } from './comparison.js'
 import type { Scope } from './exchange.js'
 import type { Estimate } from './offline-writes.js'
 
@@ -31,7 +31,7 @@ export class RepairPlan {
   }
 
   /** Remembers a difference, because the next write makes its anchor incomparable. A match ends it. */
-  note(found: Comparison): void {
+  note(found: AnchorComparison): void {
     const { others } = found
     const [difference] = others.flatMap((anchor) => found.differenceTo(anchor) ?? [])
     if (difference === undefined) {
@@ -74,7 +74,7 @@ export class RepairPlan {
   }
 
   /** Whether an anchor's author holds less and is away, and this peer has lately been sent all for it. */
-  isServed(anchor: Anchor, found: Comparison, peer: string): boolean {
+  isServed(anchor: Anchor, found: AnchorComparison, peer: string): boolean {
     const [host, at = 0] = this.resent ?? []
     const age = ageOfPoorer(anchor, found, at)
     const pause = Math.min(pauseFactor * age, pauseMinutesMax)
@@ -82,7 +82,7 @@ export class RepairPlan {
   }
 
   /** Call when a peer has answered an exchange of all changes. */
-  noteExchange(found: Comparison, peer: string): void {
+  noteExchange(found: AnchorComparison, peer: string): void {
     const { differing, minute } = found
     // Each note is an anchor, which wakes the other members. They must not wake each other for ever.
     if (Math.abs(minute - (this.resent?.[1] ?? Infinity)) < awayMinutes) return
@@ -91,6 +91,6 @@ export class RepairPlan {
 }
 
 /** The age of an anchor at a minute; 0 unless it has fewer cells than this host. */
-function ageOfPoorer(anchor: Anchor, found: Comparison, minute: number): number {
+function ageOfPoorer(anchor: Anchor, found: AnchorComparison, minute: number): number {
   return anchor.cells < found.holdings.cells ? minute - (minuteOf(anchor) ?? minute) : 0
 }

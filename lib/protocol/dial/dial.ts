@@ -123,7 +123,7 @@ export class Dial<Connection = unknown> {
 
   /** Whether the input `memberNeeded` can keep a further host. */
   get canKeepMember(): boolean {
-    return this.dialler.crowd.names.length > 0 && !this.isFull
+    return this.dialler.crowded.names.length > 0 && !this.isFull
   }
 
   /** Whether one of these addresses is already kept. */

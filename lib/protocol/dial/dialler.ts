@@ -8,11 +8,11 @@
  * A "seeker" is an extra target that dials an address again after a host has answered there, to
  * find more hosts. `resolved-addresses.ts` remembers which host answered where.
  *
- * A mesh does not keep every host at a name that is "crowded" (`crowd.ts`).
+ * A mesh does not keep every host at a name that is "crowded" (`crowded-names.ts`).
  */
 import { unansweredDial } from '../../base/failures.js'
 import { Patience } from '../../base/patience.js'
-import { Crowd } from './crowd.js'
+import { CrowdedNames } from './crowded-names.js'
 import type { Dial } from './dial.js'
 import type { Link, LinkEnd, PeerIdentity } from './link.js'
 import { ResolvedAddresses } from './resolved-addresses.js'
@@ -45,7 +45,7 @@ const soonIntervalMs = 1_000
 
 export class Dialler {
   readonly targets: Targets
-  readonly crowd: Crowd
+  readonly crowded: CrowdedNames
   /** The dialled links that wait for a hello. */
   readonly #handshakes = new Map<Link, Target>()
   readonly #attempts = new Set<DialAttempt>()
@@ -56,7 +56,7 @@ export class Dialler {
   constructor(private readonly dial: Dial) {
     this.targets = new Targets(dial)
     this.#resolved = new ResolvedAddresses(dial)
-    this.crowd = new Crowd(dial, this.targets, this.#resolved)
+    this.crowded = new CrowdedNames(dial, this.targets, this.#resolved)
   }
 
   /** Whether `outboundMax` targets are kept. */
@@ -122,9 +122,9 @@ export class Dialler {
   /** See `Dial.resolvedToTry`. */
   resolvedToTry({ target, uri }: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
     target.noteResolved(resolvedUris.length)
-    this.crowd.reviewName(target, uri)
-    this.#resolved.noteName(uri, resolvedUris, this.crowd.hasManyAddresses(target))
-    const wanted = this.crowd.skipsMembers(target, uri) ? this.crowd.withoutMembers(target, resolvedUris) : resolvedUris
+    this.crowded.reviewName(target, uri)
+    this.#resolved.noteName(uri, resolvedUris, this.crowded.hasManyAddresses(target))
+    const wanted = this.crowded.skipsMembers(target, uri) ? this.crowded.withoutMembers(target, resolvedUris) : resolvedUris
     const free = wanted.filter((resolved) => {
       const owner = this.#resolved.owner(resolved)
       if (owner === undefined || owner === target.host) return true
@@ -140,7 +140,7 @@ export class Dialler {
 
   /** Keeps a member as if a crowded name had led to it. `uris` are the addresses that it tells. */
   keepMember(host: string, uris: readonly string[], now: number): void {
-    const target = this.targets.of(host) ?? this.targets.add(host, this.crowd.names, now)
+    const target = this.targets.of(host) ?? this.targets.add(host, this.crowded.names, now)
     this.targets.markBack(target)
     target.setAdvertised(uris)
     target.backoff.reset()
@@ -149,8 +149,8 @@ export class Dialler {
 
   /** Handles the input `memberThere`. */
   memberThere(host: string, uris: readonly string[], now: number): void {
-    if (this.crowd.hasManyMembers) this.#resolveSoon(now)
-    if (this.crowd.names.length === 0) return
+    if (this.crowded.hasManyMembers) this.#resolveSoon(now)
+    if (this.crowded.names.length === 0) return
     this.#resolved.forget(host)
     // A member that is back dials only a few hosts. So this host dials it, if it was kept.
     const target = this.targets.of(host)
@@ -169,8 +169,8 @@ export class Dialler {
    */
   declines(link: Link, { host, life }: PeerIdentity, now: number): boolean {
     const target = this.#handshakes.get(link)
-    if (target === undefined || !this.crowd.skipsMembers(target, link.uri ?? '')) return false
-    if (target.host === host || !this.crowd.isThere(host)) return false
+    if (target === undefined || !this.crowded.skipsMembers(target, link.uri ?? '')) return false
+    if (target.host === host || !this.crowded.isThere(host)) return false
     this.#endHandshake(link)
     if (link.resolved !== null) this.#resolved.record(link.resolved, host, life)
     // The search for one host goes on at once if the next dial skips this address.
@@ -187,7 +187,7 @@ export class Dialler {
       target.schedule(now + this.dial.limits.backoffMsMax)
       return
     }
-    if (!this.crowd.isCrowded(uri) || !this.#mayBeListedLate(target)) target.removeAddress(uri)
+    if (!this.crowded.isCrowded(uri) || !this.#mayBeListedLate(target)) target.removeAddress(uri)
     this.#retryOrRemove(target, now)
   }
 
@@ -306,20 +306,20 @@ export class Dialler {
 
   /** Whether a member that DNS does not list should still be dialled at its own addresses. */
   #mayBeListedLate({ host, addresses, uris, backoff }: Target): boolean {
-    return this.crowd.isThere(host) && addresses.length > uris.size && backoff.failures < unlistedRoundsMax * addresses.length
+    return this.crowded.isThere(host) && addresses.length > uris.size && backoff.failures < unlistedRoundsMax * addresses.length
   }
 
   /** Lets the seekers check soon whether their names have become crowded. */
   #resolveSoon(now: number): void {
     for (const target of this.targets.all) {
-      if (!target.isSeeker || this.crowd.isCrowded(target.name)) continue
+      if (!target.isSeeker || this.crowded.isCrowded(target.name)) continue
       target.schedule(Math.min(target.dialAt, Math.max(now, target.dialledAt + seekMs)))
     }
   }
 
   /** Returns the wait before the next search, after a target has found a host. */
   #seekMsAfter(target: Target, wasSeeker: boolean): number {
-    if (!this.crowd.hasManyAddresses(target)) return wasSeeker ? 0 : seekMs
+    if (!this.crowded.hasManyAddresses(target)) return wasSeeker ? 0 : seekMs
     // A member list comes only after a sync, which may take long. So each host found adds a wait.
     return Math.min(seekMs * this.targets.keptCount, this.dial.limits.backoffMsMax)
   }
@@ -365,7 +365,7 @@ export class Dialler {
 
   /** Handles the hello of another host than the target's. */
   #otherAnswered(target: Target, { host, uri, mayLeadToMore, isKnown }: Answer, now: number): void {
-    if (this.crowd.isCrowded(uri)) {
+    if (this.crowded.isCrowded(uri)) {
       // The answering host is no member yet. Another address of the name may have the target's host.
       if (!this.isFull) this.targets.giveAddress(host, uri, now)
       return isKnown ? this.backOff(target, null, now) : target.repeat(now)

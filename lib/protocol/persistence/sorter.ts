@@ -2,11 +2,11 @@
  * Defines what an image needs of the index of records, to store its sorted keys and to give them back
  * (lib/journal/image/shortcuts.ts). `RowIndex` in lib/records implements it.
  */
-import type { Written } from '../kinds/register.js'
+import type { RegisterWrite } from '../kinds/register.js'
 import type { Identity } from '../signed/identity.js'
 
 /** `sole` is the register's value if it is live, has one writer, and was never deleted. Otherwise it is null. */
-export type ScannedRegister = { name: string; sole: Written | null }
+export type ScannedRegister = { name: string; sole: RegisterWrite | null }
 
 export interface Sorter {
   readonly naming: {

@@ -15,7 +15,7 @@ import { isObject } from '../../base/json.js'
 import { isWellFormed } from '../../base/utf8.js'
 import { asAscii, isPacked, pack, withoutRequest } from './ascii.js'
 import type { Frame } from './message.js'
-import { Sized } from './size.js'
+import { FrameSize } from './size.js'
 
 const levelsMax = 100
 const byteOrderMark = 0xfeff
@@ -26,7 +26,7 @@ const byteOrderMark = 0xfeff
  */
 export function protectionFor(hello: object): ((frame: Frame) => Frame) | null {
   if (isPacked(hello)) return asAscii
-  const isFromOtherCodec = Sized.of(hello) === undefined && withoutRequest(hello) === hello
+  const isFromOtherCodec = FrameSize.of(hello) === undefined && withoutRequest(hello) === hello
   return isFromOtherCodec ? forAnyCodec : null
 }
 

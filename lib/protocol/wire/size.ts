@@ -13,7 +13,7 @@ class Identity {
   }
 }
 
-export class Sized extends Identity {
+export class FrameSize extends Identity {
   /** The bytes of a frame that was encoded here, or the byte count of a decoded frame. */
   #bytes: Uint8Array | number
 
@@ -32,13 +32,13 @@ export class Sized extends Identity {
     if (!isObject(frame)) return
     if (#bytes in frame) frame.#bytes = bytes
     // An engine may refuse to add a private field to a frozen object.
-    else if (Object.isExtensible(frame)) new Sized(frame, bytes)
+    else if (Object.isExtensible(frame)) new FrameSize(frame, bytes)
   }
 }
 
 /** Returns the size in bytes of a frame that this codec processed, without its two newlines. */
 export function sizeOf(frame: object): number | undefined {
-  const bytes = Sized.of(frame)
+  const bytes = FrameSize.of(frame)
   // `instanceof` fails under Jest with jsdom, where Node's TextEncoder is of another realm.
   return isObject(bytes) ? (bytes as Uint8Array).length - 2 : bytes as number | undefined
 }

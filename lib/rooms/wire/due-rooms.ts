@@ -4,14 +4,14 @@
  */
 import { Deadlines } from '../../base/deadline-heap.js'
 import type { RoomCache } from '../room-cache.js'
-import type { Task } from './task.js'
+import type { SyncTask } from './sync-task.js'
 
 /** A queue whose first room has waited long lets so many turns pass. */
 const passedMax = 3
 
 export class DueRooms {
-  readonly #queues = [new Deadlines<Task>(), new Deadlines<Task>(), new Deadlines<Task>()] as const
-  readonly #queueOf = new Map<Task, Deadlines<Task>>()
+  readonly #queues = [new Deadlines<SyncTask>(), new Deadlines<SyncTask>(), new Deadlines<SyncTask>()] as const
+  readonly #queueOf = new Map<SyncTask, Deadlines<SyncTask>>()
   /** For each queue, the turns that others have had since its last one. */
   #passed = [0, 0, 0]
 
@@ -23,7 +23,7 @@ export class DueRooms {
   }
 
   /** Makes a room due at `at`, unless it is due earlier. */
-  add(task: Task, at: number): void {
+  add(task: SyncTask, at: number): void {
     const earliest = this.#queueOf.has(task) ? Math.min(task.at, at) : at
     const queue = this.#fitting(task)
     this.remove(task)
@@ -31,19 +31,19 @@ export class DueRooms {
     queue.set(task, earliest)
   }
 
-  remove(task: Task): void {
+  remove(task: SyncTask): void {
     this.#queueOf.get(task)?.remove(task)
     this.#queueOf.delete(task)
   }
 
   /** Removes a room that gets its turn. */
-  serve(task: Task): void {
+  serve(task: SyncTask): void {
     this.#passed = this.#passed.map((count, rank) => (this.#queues[rank] === this.#queueOf.get(task) ? 0 : count + 1))
     this.remove(task)
   }
 
   /** Returns the first due room of each queue, the most urgent first. */
-  candidates(now: number): Task[] {
+  candidates(now: number): SyncTask[] {
     const firsts = this.#queues.map((queue) => this.#firstOf(queue, now))
     const overdue = firsts.filter((task, rank) => task !== undefined && this.isOverdue(now - task.at, rank))
     return [...new Set([...overdue, ...firsts])].filter((task) => task !== undefined)
@@ -53,7 +53,7 @@ export class DueRooms {
     return waitedMs >= this.turnMs && (this.#passed[rank] ?? 0) >= passedMax
   }
 
-  #firstOf(queue: Deadlines<Task>, now: number): Task | undefined {
+  #firstOf(queue: Deadlines<SyncTask>, now: number): SyncTask | undefined {
     for (let task = queue.first; task !== undefined && task.at <= now; task = queue.first) {
       if (this.#queues.indexOf(this.#fitting(task)) <= this.#queues.indexOf(queue)) return task
       // The room has been released or put away since it was added.
@@ -62,7 +62,7 @@ export class DueRooms {
     return undefined
   }
 
-  #fitting({ name }: Task): Deadlines<Task> {
+  #fitting({ name }: SyncTask): Deadlines<SyncTask> {
     const room = this.cache.find(name)
     return this.#queues[room === undefined ? 2 : room.holds === 0 ? 1 : 0]
   }

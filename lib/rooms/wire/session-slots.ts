@@ -5,7 +5,7 @@
 import type { Channel } from './channel.js'
 import type { StreamContext } from './context.js'
 import type { Outbox } from './outbox.js'
-import type { Task } from './task.js'
+import type { SyncTask } from './sync-task.js'
 
 /** Running sessions are checked in this interval, because that of a held room need never end. */
 export const checkMs = 2_500
@@ -17,7 +17,7 @@ const heldUnfinishedTurns = 10
 /** A channel that this end has opened, until the peer's `shut`. `isSlow`: its catch-up needs about its whole turn, or more. */
 export type Attempt = {
   readonly channel: Channel
-  readonly task: Task
+  readonly task: SyncTask
   readonly since: number
   hasLateNews: boolean
   isSlow: boolean

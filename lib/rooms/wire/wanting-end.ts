@@ -18,7 +18,7 @@ import type { LoadPace } from './load-pace.js'
 import { verdicts, words, type Word } from './messages.js'
 import type { Outbox } from './outbox.js'
 import { ParkedSessions } from './parked-sessions.js'
-import { stallMs, Task, type StallReason } from './task.js'
+import { stallMs, SyncTask, type StallReason } from './sync-task.js'
 import { checkMs, isUnfinished, SessionSlots, type Attempt } from './session-slots.js'
 import { WantList } from './want-list.js'
 
@@ -45,10 +45,10 @@ export interface WantingCarrier {
 export class WantingEnd {
   readonly list: WantList
   readonly parkedSessions: ParkedSessions
-  readonly #tasks = new Map<string, Task>()
+  readonly #tasks = new Map<string, SyncTask>()
   readonly #due: DueRooms
   /** The tasks that wait for a session and have something to exchange. A held room also waits with nothing. */
-  readonly #owing = new Set<Task>()
+  readonly #owing = new Set<SyncTask>()
   readonly #attempts = new Map<string, Attempt>()
   readonly #slots: SessionSlots
   readonly #alarm: Alarm
@@ -248,7 +248,7 @@ export class WantingEnd {
   }
 
   /** A held room returns only after a rest, or a full peer would load rooms without end. */
-  #rest(task: Task): void {
+  #rest(task: SyncTask): void {
     const { time, cache, random, limits: { idleMs } } = this.context
     task.succeed()
     const parked = this.parkedSessions.get(task.name)
@@ -259,7 +259,7 @@ export class WantingEnd {
   }
 
   /** Only news, or the peer's `again`, bring another attempt. */
-  #refuse(task: Task, obstacle: StallReason): void {
+  #refuse(task: SyncTask, obstacle: StallReason): void {
     task.lengthenPause(null)
     this.#fail(task, obstacle, null, this.context.time.now(), () => {
       this.#due.remove(task)
@@ -268,7 +268,7 @@ export class WantingEnd {
   }
 
   /** `plan` runs before the user hears of the obstacle, because a listener may call the rooms. */
-  #fail(task: Task, obstacle: StallReason, error: Error | null, since: number, plan?: () => void): void {
+  #fail(task: SyncTask, obstacle: StallReason, error: Error | null, since: number, plan?: () => void): void {
     const { time, report } = this.context
     task.fail(obstacle, error, since)
     plan?.()
@@ -307,13 +307,13 @@ export class WantingEnd {
     this.#attempts.get(name)?.channel.shut()
   }
 
-  #taskOf(name: string): Task {
-    const task = this.#tasks.get(name) ?? new Task(name)
+  #taskOf(name: string): SyncTask {
+    const task = this.#tasks.get(name) ?? new SyncTask(name)
     this.#tasks.set(name, task)
     return task
   }
 
-  #owe(task: Task, afterMs: number): void {
+  #owe(task: SyncTask, afterMs: number): void {
     if (!task.isRefused) this.#owing.add(task)
     this.#due.add(task, this.context.time.now() + afterMs)
     this.#plan()
@@ -329,7 +329,7 @@ export class WantingEnd {
   }
 
   /** Opens a due room's session. Returns false if the room must wait. */
-  #begin(task: Task, now: number): boolean {
+  #begin(task: SyncTask, now: number): boolean {
     const { name } = task
     const { cache } = this.context
     if (!this.#owing.has(task) && !task.isRefused && !cache.isHeld(name)) {

@@ -26,7 +26,7 @@ import {
 } from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { EventStream, lastIdOf, patternIn } from '../event-stream.js'
-import type { Heard } from '../state/bus-buffer.js'
+import type { BusBuffer } from '../state/bus-buffer.js'
 import { matches } from '../../../lib/base/glob.js'
 import { Note, writeOnce, type Repeated } from './once.js'
 import { Query } from '../query.js'
@@ -43,7 +43,7 @@ export function busRoutes(watch: Watch, enter: () => () => void): Route[] {
   ]
 }
 
-function listen({ heard }: Watch, request: Request, enter: () => () => void): Answer {
+function listen({ busBuffer }: Watch, request: Request, enter: () => () => void): Answer {
   const { method, raw } = request
   if (method !== 'GET') throw wrongMethod(method, ['GET'], '; events are posted to /bus/EVENT')
   const query = new Query(request.query, parametersOf('/bus'))
@@ -51,7 +51,7 @@ function listen({ heard }: Watch, request: Request, enter: () => () => void): An
   const last = lastIdOf(raw, query)
   const old = query.flag('old')
   const leave = enter()
-  return { stream: (response, warned) => void new BusReader(heard, pattern, last, old, response, warned, leave) }
+  return { stream: (response, warned) => void new BusReader(busBuffer, pattern, last, old, response, warned, leave) }
 }
 
 /** One reader of `/bus`. */
@@ -62,7 +62,7 @@ class BusReader {
   private lost = 0
 
   constructor(
-    private readonly heard: Heard,
+    private readonly busBuffer: BusBuffer,
     private readonly pattern: string | null,
     last: string | null,
     old: boolean,
@@ -71,18 +71,18 @@ class BusReader {
     leave: () => void
   ) {
     const next = last === null ? null : this.nextAfter(last)
-    this.at = next === null ? (old || last !== null ? heard.start : heard.count) : Math.max(next, heard.start)
-    const part = heard.join({ wake: () => this.sendPending(), lose: ({ number, name }) => this.lose(number, name) })
+    this.at = next === null ? (old || last !== null ? busBuffer.start : busBuffer.count) : Math.max(next, busBuffer.start)
+    const part = busBuffer.join({ wake: () => this.sendPending(), lose: ({ number, name }) => this.lose(number, name) })
     this.stream = new EventStream(response, () => this.sendPending(), () => {
       part()
       leave()
-    }, () => `${heard.run}-${this.at}`)
-    this.stream.tell('host', { host: heard.bus.host, ...warned })
+    }, () => `${busBuffer.run}-${this.at}`)
+    this.stream.tell('host', { host: busBuffer.bus.host, ...warned })
     if (last !== null && next === null) this.stream.tell('skipped', { events: null })
     // The names of dropped events are unknown, so with a pattern the count is an upper bound.
-    else if (next !== null && next < heard.start)
+    else if (next !== null && next < busBuffer.start)
       this.stream.tell('skipped', {
-        events: heard.start - next,
+        events: busBuffer.start - next,
         ...(pattern === null ? {} : { atMost: true })
       })
     this.sendPending()
@@ -92,7 +92,7 @@ class BusReader {
   private nextAfter(id: string): number | null {
     const [run, number = ''] = id.split('-')
     const next = Number(number)
-    return run === this.heard.run && /^\d{1,15}$/.test(number) && next <= this.heard.count ? next : null
+    return run === this.busBuffer.run && /^\d{1,15}$/.test(number) && next <= this.busBuffer.count ? next : null
   }
 
   /** A gap (null) matches every pattern, because the names of its events are unknown. */
@@ -107,11 +107,11 @@ class BusReader {
   }
 
   private sendPending(): void {
-    while (this.stream.hasSpace && (this.lost > 0 || this.at < this.heard.count)) {
+    while (this.stream.hasSpace && (this.lost > 0 || this.at < this.busBuffer.count)) {
       if (this.lost > 0) this.stream.tell('skipped', { events: this.lost })
       this.lost = 0
-      if (this.at === this.heard.count) return
-      const item = this.heard.item(this.at)
+      if (this.at === this.busBuffer.count) return
+      const item = this.busBuffer.item(this.at)
       this.at += 1
       if (item !== undefined && this.wants(item.name)) this.stream.write(item.name === null ? 'gap' : 'heard', item.json)
     }
@@ -133,7 +133,7 @@ export type EmitAnswer = Repeated & {
   doubts?: Doubt[]
 }
 
-async function emit({ heard, node }: Watch, name: string, request: Request): Promise<Answer> {
+async function emit({ busBuffer, node }: Watch, name: string, request: Request): Promise<Answer> {
   checkWriter(request, '; events are heard at /bus')
   if (name === '') throw new Refusal(400, 'an event needs a name.')
   const given = await fields(request, bodyFieldsOf('/bus/{name}'))
@@ -145,12 +145,12 @@ async function emit({ heard, node }: Watch, name: string, request: Request): Pro
   let more = false
   const repeated = writeOnce(node.store, note, () => {
     // The dry run checks only the note. An emit that fails throws before the note is written.
-    if (node.store.trial === undefined) more = heard.emit(name, args as Json[])
+    if (node.store.dryRun === undefined) more = busBuffer.emit(name, args as Json[])
   })
   const connected = node.peers().filter((peer) => peer.connected).length
   const drained = more ||
-    await Promise.race([heard.drained().then(() => true), wait(connected > 0 ? drainMs : 0, false, { ref: false })])
-  const settled = settleMs === null ? null : await acknowledged(heard, settleMs)
+    await Promise.race([busBuffer.drained().then(() => true), wait(connected > 0 ? drainMs : 0, false, { ref: false })])
+  const settled = settleMs === null ? null : await acknowledged(busBuffer, settleMs)
   if (settled === 'closed') {
     const next = note === null ? 'do not repeat it' : 'repeat it only with the same once'
     const message = `the event was emitted, but this host ended before all hosts acknowledged it; ${next}.`
@@ -185,7 +185,7 @@ function settleOf(given: unknown): number | null {
  * Returns true once all hosts acknowledged all events. Returns the reason after a timeout, and
  * `closed` if this host stops first.
  */
-async function acknowledged({ bus }: Heard, timeoutMs: number): Promise<true | string> {
+async function acknowledged({ bus }: BusBuffer, timeoutMs: number): Promise<true | string> {
   let isLost = false
   // `settled` treats a dropped event as acknowledged.
   const lose = (): void => {

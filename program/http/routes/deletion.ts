@@ -77,7 +77,7 @@ async function deleteSelected(watch: Watch, request: Request, selection: Selecti
   const { name, text, kind } = selection
   if (note?.isWritten === true) return { json: { deleted: 0, ...doubted(store), repeated: true } }
   // The dry run refuses a note without space before anything is deleted.
-  together(store, () => (store.trial === undefined ? undefined : note?.write()))
+  together(store, () => (store.dryRun === undefined ? undefined : note?.write()))
   const deleted = name === null
     ? await store.deleteAll({ prefix: text, kind: kind ?? undefined })
     : deleteInKinds(store, name, kindsOf(selection))

@@ -67,16 +67,21 @@ function storeMetrics(add: Add, watch: Watch): void {
 }
 
 function trafficMetrics(add: Add, watch: Watch): void {
-  const { node: { store }, heard, refusals } = watch
+  const { node: { store }, busBuffer, refusals } = watch
   add('peers', 'Peers that are connected.', [], () => one(store.statistics().peers))
   add('clients', 'Clients (pull-gossip/client) that are connected.', [], () => one(watch.node.listening.clients?.size ?? 0))
   add('links_refused_total', 'Inbound links that were refused, by the limit that was reached or the reason.', ['bound'], () => {
     return [...refusals].map(([bound, value]) => ({ labels: { bound }, value }))
   })
-  add('bus_emitted_events_total', 'Events emitted through this host.', [], () => one(heard.emitted))
-  add('bus_heard_events_total', 'Events heard by this host, including those emitted through it.', [], () => one(heard.heard))
-  add('bus_missed_events_total', 'Events that were dropped everywhere before they came here.', [], () => one(heard.missed))
-  add('bus_dropped_events_total', 'Events that were dropped here before an absent host got them.', [], () => one(heard.dropped))
+  add('bus_emitted_events_total', 'Events emitted through this host.', [], () => one(busBuffer.emitted))
+  add('bus_heard_events_total', 'Events heard by this host, including those emitted through it.', [], () => one(busBuffer.heard))
+  add('bus_missed_events_total', 'Events that were dropped everywhere before they came here.', [], () => one(busBuffer.missed))
+  add(
+    'bus_dropped_events_total',
+    'Events that were dropped here before an absent host got them.',
+    [],
+    () => one(busBuffer.dropped)
+  )
   const totals = [
     ['recvBytes', 'received_bytes_total', 'Bytes that came from all peers.'],
     ['sentBytes', 'sent_bytes_total', 'Bytes that went to all peers.'],

@@ -98,7 +98,7 @@ function viewOf(watch: Watch, above: Above, writable: boolean): View {
       },
     tail: [
       ...watch.tail(above.changes).map((noted) => changeLine(store, noted)),
-      ...watch.heard.tail(above.events).map(eventLine)
+      ...watch.busBuffer.tail(above.events).map(eventLine)
     ].sort((a, b) => a.at - b.at)
   }
 }
@@ -138,8 +138,8 @@ export function viewRoute(watch: Watch, enter: () => () => void): Route {
     const [last = ''] = [raw.headers['last-event-id']].flat()
     return {
       stream: (response) => {
-        const here = (): Above => ({ changes: watch.count, events: watch.heard.count })
-        let above = aboveIn(last, watch.heard.run, here())
+        const here = (): Above => ({ changes: watch.count, events: watch.busBuffer.count })
+        let above = aboveIn(last, watch.busBuffer.run, here())
         let sent = { content: '', at: 0 }
         const sendView = (): void => {
           if (!stream.hasSpace) return
@@ -155,7 +155,7 @@ export function viewRoute(watch: Watch, enter: () => () => void): Route {
         const stream = new EventStream(response, () => {}, () => {
           clearInterval(ticking)
           leave()
-        }, () => `${watch.heard.run}-${above.changes}-${above.events}`)
+        }, () => `${watch.busBuffer.run}-${above.changes}-${above.events}`)
         sendView()
       }
     }

@@ -24,7 +24,7 @@ export type Listener = {
   lose(item: Item): void
 }
 
-export class Heard {
+export class BusBuffer {
   /** Identifies this process in event ids. */
   readonly run = Date.now().toString(36)
   /**

@@ -16,7 +16,7 @@ import type { Pub } from '../../host/pub.js'
 import { DepartedAuthors } from './departed.js'
 import { Directory } from './directory.js'
 import { FarLinks } from './far-links.js'
-import { Heard } from './bus-buffer.js'
+import { BusBuffer } from './bus-buffer.js'
 import { News } from './news.js'
 import { Traffic } from './traffic.js'
 
@@ -39,7 +39,7 @@ export class Watch {
   since = Date.now()
   /** The certificate that expires first, or null. */
   expiry: Expiry | null = null
-  readonly heard: Heard
+  readonly busBuffer: BusBuffer
   readonly news: News
   /** Refused inbound links, by reason. Each starts at 0, so that alerts see the first refusal. */
   readonly refusals = new Map<RefusalReason, number>([...bounds, ...mismatches].map((why) => [why, 0]))
@@ -62,7 +62,7 @@ export class Watch {
     const turned = (): void => {
       this.since = Date.now()
     }
-    this.heard = new Heard(node)
+    this.busBuffer = new BusBuffer(node)
     this.news = new News(node)
     this.traffic = new Traffic(node)
     this.departed = new DepartedAuthors(node)

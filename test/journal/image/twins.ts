@@ -64,7 +64,7 @@ const mayDiffer = {
   'these count steps, and are compared only with their own earlier values': [
     'Quota.askMoves',
     'Quota.$bytesUntilGrowth',
-    'Comparisons.made'
+    'ComparisonLimit.made'
   ],
   'a cache that the search for superseded cells fills': ['Shares.$shares.summary']
 }

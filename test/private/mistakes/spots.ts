@@ -2,8 +2,8 @@
  * Names the spots of private groups where tests plant mistakes, as test/sim/spots.ts does for stores.
  */
 import { Anchors } from '../../../lib/private/anchors/anchors.js'
-import { Comparison } from '../../../lib/private/anchors/comparison.js'
-import { Exchange } from '../../../lib/private/anchors/exchange.js'
+import { AnchorComparison } from '../../../lib/private/anchors/comparison.js'
+import { RepairExchange } from '../../../lib/private/anchors/exchange.js'
 import { Mark } from '../../../lib/private/anchors/mark.js'
 import { MemberNames } from '../../../lib/private/anchors/member-names.js'
 import { OfflineWrites } from '../../../lib/private/anchors/offline-writes.js'
@@ -47,28 +47,28 @@ export const replace = replacerOf({
   'the writing of an anchor': method(Anchors, (it) => it['write']),
   'the anchor at close': method(Anchors, (it) => it['close']),
   'whether a member is settled': getter(Anchors, (it) => it.isSettled),
-  'the difference to an anchor': method(Comparison, (it) => it.differenceTo),
+  'the difference to an anchor': method(AnchorComparison, (it) => it.differenceTo),
   'the gaps in a mark': method(Mark, (it) => it['edgesOf']),
   'the base of an anchor': method(OfflineWrites, (it) => it['baseOf']),
   'the names that a peer has changed': method(OfflineWrites, (it) => it.hear),
   'the exchange after a visit': method(RepairPlan, (it) => it.afterVisit),
   'the memory of a difference': method(RepairPlan, (it) => it.note),
   'whether an absent member is served': method(RepairPlan, (it) => it.isServed),
-  'the names of a small exchange': method(Exchange, (it) => it['expiringNames']),
+  'the names of a small exchange': method(RepairExchange, (it) => it['expiringNames']),
   'the anchor of a lone write': method(Anchors, (it) => it['accompany']),
   'the wait before an answer': method(AnchorDelay, (it) => it.answerMs),
   'the wait of transient writes': getter(AnchorDelay, (it) => it.deferralMs),
   'whether a change can wait': method(Anchors, (it) => it['canDefer']),
-  'whether kinds are equal': method(Comparison, (it) => it['knowsSameKinds']),
+  'whether kinds are equal': method(AnchorComparison, (it) => it['knowsSameKinds']),
   'the cell of an event': method(EventRing, (it) => it.addressOf),
   'whether a cell of a ring is free': method(EventRing, (it) => it['take']),
   'whether a reader agrees': method(ClockCheck, (it) => it['doesReaderAgree']),
   'whether a write is early': method(ClockCheck, (it) => it['isEarly']),
   'the vector without a write': method(ClockCheck, (it) => it['hide']),
   "the pub's figures": method(GaugeSender, (it) => it.tell),
-  'whether an answer is owed': getter(Comparison, (it) => it.owesAnswer),
-  'whether an anchor is lacking': getter(Comparison, (it) => it.lacksAnchor),
-  'the differences of a session': method(Exchange, (it) => it.take),
-  'whether an exchange is under way': getter(Exchange, (it) => it.isUnderWay),
-  'the exchange of all changes': method(Exchange, (it) => it.begin)
+  'whether an answer is owed': getter(AnchorComparison, (it) => it.owesAnswer),
+  'whether an anchor is lacking': getter(AnchorComparison, (it) => it.lacksAnchor),
+  'the differences of a session': method(RepairExchange, (it) => it.take),
+  'whether an exchange is under way': getter(RepairExchange, (it) => it.isUnderWay),
+  'the exchange of all changes': method(RepairExchange, (it) => it.begin)
 })

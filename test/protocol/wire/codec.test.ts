@@ -9,7 +9,7 @@ import pull from 'pull-stream'
 import published from 'pull-json-doubleline'
 import type { Abort, Source } from '../../../lib/base/pull.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
-import { Sized, sizeOf } from '../../../lib/protocol/wire/size.js'
+import { FrameSize, sizeOf } from '../../../lib/protocol/wire/size.js'
 import { codeOf } from '../../support/thrown.js'
 import { slow } from '../../support/slow.js'
 import { runsOf } from '../../support/property.js'
@@ -264,7 +264,7 @@ test('reports the size of a processed frame, without its newlines', (t) => {
 test('accepts bytes from an encoder of another realm, as under Jest with jsdom', (t) => {
   const frame = { a: 'é' }
   const bytes = runInNewContext('Uint8Array.of(123, 34, 97, 34, 58, 34, 195, 169, 34, 125, 10, 10)') as Uint8Array
-  Sized.note(frame, bytes)
+  FrameSize.note(frame, bytes)
   t.equal(sizeOf(frame), 10)
   t.equal(stringified([frame]).items[0], bytes, 'and are not made again')
   t.end()

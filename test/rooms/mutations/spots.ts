@@ -20,7 +20,7 @@ import { StreamHeartbeat } from '../../../lib/rooms/wire/stream-heartbeat.js'
 import { ServingEnd } from '../../../lib/rooms/wire/serving-end.js'
 import { ParkedSession } from '../../../lib/rooms/wire/parked-session.js'
 import { Streams } from '../../../lib/rooms/wire/streams.js'
-import { Task } from '../../../lib/rooms/wire/task.js'
+import { SyncTask } from '../../../lib/rooms/wire/sync-task.js'
 import { SessionSlots } from '../../../lib/rooms/wire/session-slots.js'
 import { WantingEnd } from '../../../lib/rooms/wire/wanting-end.js'
 import { replacerOf } from '../../sim/plant.js'
@@ -65,7 +65,7 @@ export const replace = replacerOf({
   'how many sessions may be open': method(SessionSlots, (it) => it['widthAfter']),
   'whether a stream has no backlog': getter(SessionSlots, (it) => it['hasNoBacklog']),
   'how a frame is withdrawn': method(Outbox, (it) => it.withdraw),
-  'how a pause grows': method(Task, (it) => it.lengthenPause),
+  'how a pause grows': method(SyncTask, (it) => it.lengthenPause),
   'how a peer is woken': method(ServingEnd, (it) => it.tell),
   'how streams learn of a new name': method(Streams, (it) => it.listed),
   'how streams learn of an opened room': method(Streams, (it) => it.opened),

@@ -1,7 +1,7 @@
 /**
  * Defines planted bugs of counters, registers and sets.
  */
-import type { Written } from '../../../lib/protocol/kinds/register.js'
+import type { RegisterWrite } from '../../../lib/protocol/kinds/register.js'
 import { clearPart } from '../../../lib/protocol/kinds/set.js'
 import { Removal } from '../../../lib/protocol/kinds/set-body.js'
 import type { Change } from '../../../lib/protocol/log/change.js'
@@ -53,10 +53,10 @@ export const kindMutations: readonly Mutation[] = [
     patches: [replace('which write of a register wins', () =>
       function(name) {
         let last: Change | null = null
-        const stampOf = (change: Change | null): number => (change === null ? -1 : (change.body as Written).stamp)
+        const stampOf = (change: Change | null): number => (change === null ? -1 : (change.body as RegisterWrite).stamp)
         const arrived = [...(name?.cells() ?? [])].sort((a, b) => a.arrival - b.arrival)
         for (const change of arrived) if (stampOf(change) > stampOf(last)) last = change
-        return (last?.body as Written | undefined)?.text ?? null
+        return (last?.body as RegisterWrite | undefined)?.text ?? null
       })]
   },
   {

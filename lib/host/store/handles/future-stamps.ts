@@ -4,7 +4,7 @@
  */
 import { shown } from '../../../base/errors.js'
 import { stampsPerMs } from '../../../protocol/kinds/hybrid-clock.js'
-import { follows, registers, type Written } from '../../../protocol/kinds/register.js'
+import { follows, registers, type RegisterWrite } from '../../../protocol/kinds/register.js'
 import type { Name } from '../../../protocol/log/names.js'
 import type { Incoming, StampWatcher } from '../../../protocol/replica/incoming.js'
 import type { Core } from '../../core/core.js'
@@ -23,18 +23,18 @@ export class FutureStamps implements StampWatcher {
 
   refuse(change: Incoming, body: unknown): void {
     if (change.kind.kind !== registers.kind) return
-    this.#alarm(change, body as Written)
+    this.#alarm(change, body as RegisterWrite)
     this.#laterWrites.refuse(change)
   }
 
   prepare(change: Incoming, body: unknown, name: Name | undefined): boolean {
     if (change.kind.kind !== registers.kind) return false
-    this.#alarm(change, body as Written, name)
-    return this.#laterWrites.repeatAbove(change, body as Written, name)
+    this.#alarm(change, body as RegisterWrite, name)
+    return this.#laterWrites.repeatAbove(change, body as RegisterWrite, name)
   }
 
   /** A stamp does not show which clock is wrong. Groups compare theirs with the pub's instead. */
-  #alarm({ author }: Incoming, { stamp }: Written, name?: Name): void {
+  #alarm({ author }: Incoming, { stamp }: RegisterWrite, name?: Name): void {
     const { core, core: { replica, time } } = this
     const ms = Math.round(stamp / stampsPerMs - replica.clock())
     if (ms <= replica.limits.skewMsMax || core.encryption !== undefined || time.now() < this.#quietUntil) return

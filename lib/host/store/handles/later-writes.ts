@@ -12,7 +12,7 @@ import type { Seq } from '../../../protocol/log/seq-set.js'
 import type { Name } from '../../../protocol/log/names.js'
 import type { Incoming } from '../../../protocol/replica/incoming.js'
 import type { Replica } from '../../../protocol/replica/replica.js'
-import { highestStamp, Written } from '../../../protocol/kinds/register.js'
+import { highestStamp, RegisterWrite } from '../../../protocol/kinds/register.js'
 
 /** Beyond this many marks, the first mark of the first author is forgotten. */
 const marksMax = 10_000
@@ -25,7 +25,7 @@ export class LaterWrites {
   readonly #marks = new Map<string, Mark[]>()
   #marksSize = 0
   /** For a repeated write, the arrival of the original. */
-  readonly #writtenAt = new WeakMap<Written, number>()
+  readonly #writtenAt = new WeakMap<RegisterWrite, number>()
   /** A change causes one repetition, whatever a listener writes then. */
   readonly #answered = new WeakSet<Incoming>()
 
@@ -47,13 +47,13 @@ export class LaterWrites {
   }
 
   /** Call it before a change is stored, so that listeners never see its value. Returns whether it wrote. */
-  repeatAbove(change: Incoming, theirs: Written, name: Name | undefined): boolean {
+  repeatAbove(change: Incoming, theirs: RegisterWrite, name: Name | undefined): boolean {
     const { replica } = this
     const marks = this.#marks.get(change.author.id)
     if (marks === undefined) return false
     const mine = name?.find(replica.own, '')
     if (mine?.from !== 0) return false
-    const ours = mine.body as Written
+    const ours = mine.body as RegisterWrite
     if (ours.stamp > theirs.stamp || change.seq > (marks[marks.length - 1]?.upto ?? 0)) return false
     const refusedAt = marks.find(({ upto }) => upto >= change.seq)?.at ?? Infinity
     const writtenAt = this.#writtenAt.get(ours) ?? mine.arrival
@@ -61,7 +61,7 @@ export class LaterWrites {
     // An excused stamp is still ahead, and peers would refuse the repetition.
     if (change.kind.aheadMs?.(theirs, replica.clock(), change.text) !== 0) return false
     // Just above, so that a write which follows both still wins.
-    const again = new Written(theirs.stamp + 1, ours.text)
+    const again = new RegisterWrite(theirs.stamp + 1, ours.text)
     this.#writtenAt.set(again, writtenAt)
     this.#answered.add(change)
     replica.write(change.kind, change.text, '', mine.expire, again)

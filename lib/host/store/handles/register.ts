@@ -4,7 +4,7 @@
 import { shown } from '../../../base/errors.js'
 import { copyOf, flawIn } from '../../../base/json.js'
 import type { Json } from '../../../base/json.js'
-import { registers, Written, type RegisterKind } from '../../../protocol/kinds/register.js'
+import { registers, RegisterWrite, type RegisterKind } from '../../../protocol/kinds/register.js'
 import type { Expire } from '../../../protocol/log/expire-time.js'
 import { call, checkOptions } from '../../../base/option-rules.js'
 import type { StoreKind } from '../added-kinds.js'
@@ -101,7 +101,8 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
   }
 
   private writeText(text: string | null, until: Expire): void {
-    this.put('', new Written(this.kind.issue(this.known(), this.store.replica.own, this.store.replica.clock()), text), until)
+    const stamp = this.kind.issue(this.known(), this.store.replica.own, this.store.replica.clock())
+    this.put('', new RegisterWrite(stamp, text), until)
   }
 
   private textOf(value: T): string {

@@ -7,7 +7,7 @@ import { readJson, type MemberRoutes, type PublicRoutes } from './http.js'
 
 const lifetimeMs = 600_000
 
-export class Handovers {
+export class DeviceLinks {
   readonly #byMember = new Map<string, { id: string; box: unknown; expiresAt: number }>()
 
   readonly routes: MemberRoutes = {
@@ -23,9 +23,9 @@ export class Handovers {
   }
 
   #take(id: unknown): unknown {
-    const [member = '', handover] = [...this.#byMember].find(([, one]) => one.id === id) ?? []
+    const [member = '', link] = [...this.#byMember].find(([, one]) => one.id === id) ?? []
     this.#byMember.delete(member)
-    if (handover !== undefined && handover.expiresAt > Date.now()) return handover.box
+    if (link !== undefined && link.expiresAt > Date.now()) return link.box
     const message = 'This link was already used, or is over ten minutes old. Make a new one on your other device.'
     throw new Refusal(404, message, 'link-used')
   }

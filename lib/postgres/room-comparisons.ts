@@ -10,7 +10,7 @@ import type { Tables } from './sql/tables.js'
 /** The lists of one stream that may wait for their answers. A peer sends only a few at a time. */
 const waitingMax = 16
 
-export class Comparisons {
+export class RoomComparisons {
   readonly #askers = new WeakMap<object, { answers: Queue; waiting: number }>()
 
   constructor(private readonly tables: Tables, private readonly onError: (error: unknown) => void) {}

@@ -12,7 +12,7 @@ import type { ResolvedAddresses } from './resolved-addresses.js'
 import type { Target } from './target.js'
 import type { Targets } from './targets.js'
 
-export class Crowd {
+export class CrowdedNames {
   readonly #names = new Set<string>()
 
   constructor(private readonly dial: Dial, private readonly targets: Targets, private readonly resolved: ResolvedAddresses) {}

@@ -14,7 +14,7 @@ const freeComparisons = 128
 /** What an identity owed at a time. */
 export type Debt = { owed: number; owedAt: number }
 
-export class Comparisons {
+export class ComparisonLimit {
   /** Counts all comparisons, also those of this host's reads and writes. */
   made = 0
 

@@ -33,7 +33,7 @@ export type Keeps = 'keys' | 'forms' | 'both'
 const uniqueIdLengthMin = 16
 
 /** What the schema hides in the fields of one update. */
-export class Hidden {
+export class HiddenFields {
   /** The old objects that the update has exactly once, in any place, by their signs. */
   readonly #kept = new Map<unknown, Old>()
   /** The IDs of unrecognised elements with hidden parts that have gone, and of those that have come; undefined for none. */

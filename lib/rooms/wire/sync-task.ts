@@ -18,7 +18,7 @@ export const stallMs = 10_000
 
 export type StallReason = Exclude<PendingReason, 'comparing' | 'due' | 'syncing'>
 
-export class Task implements Due {
+export class SyncTask implements Due {
   /** When the next session is due, while the task is in a queue. */
   at = 0
   heapIndex = -1
