@@ -220,11 +220,10 @@ export class GracefulClose {
    * only needs this host's own writes. If it refuses changes, or may not read all, waiting is
    * useless.
    */
-  private isDone({ peer, sends, withholds, refusedByPeer, state, options, sender }: Session): boolean {
+  private isDone({ peer, sends, withholds, refusedByPeer, state, options, isAckAnswered }: Session): boolean {
     if (state !== 'open') return true
     if (peer === null) return this.#holds(peer) || !options.send
-    const isAnswered = sender.ackSender.ackRequest.isAnsweredBy(peer.echoedTo)
-    return !sends || peer.holdsAll || (isAnswered && (withholds || refusedByPeer.size > 0 || this.#holds(peer)))
+    return !sends || peer.holdsAll || (isAckAnswered && (withholds || refusedByPeer.size > 0 || this.#holds(peer)))
   }
 
   #holds(peer: Peer | null | undefined): boolean {

@@ -89,9 +89,9 @@ export class RepairExchange {
 
   /** Call after each vector of the peer. Returns the scope of the exchange that it has ended; else null. */
   finish(): Scope | null {
-    const { peer, receives, sender: { ackSender }, replica: { log } } = this.session
+    const { isAckAnswered, receives, sender: { ackSender }, replica: { log } } = this.session
     const scope = this.#scope
-    if (scope === null || this.#hasRequests || (receives && !ackSender.ackRequest.isAnsweredBy(peer?.echoedTo ?? 0))) return null
+    if (scope === null || this.#hasRequests || (receives && !isAckAnswered)) return null
     this.#scope = null
     // A pub that lacked a change has forgotten all claims about its author.
     for (const author of log.everyAuthor()) if (author.series.size > 0) ackSender.restate(author)

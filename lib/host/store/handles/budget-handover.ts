@@ -52,7 +52,7 @@ export class Handover {
 
   /** Whether a peer has answered the last notice. */
   private hasAnswered(session: Session): boolean {
-    return this.#told.has(session) && session.sender.ackSender.ackRequest.isAnsweredBy(session.peer?.echoedTo ?? 0)
+    return this.#told.has(session) && session.isAckAnswered
   }
 
   /** Whether a closing peer's way to a host that stays may lead through this host. */
