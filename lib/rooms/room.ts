@@ -44,6 +44,14 @@ export interface RoomListener {
   changed(room: Room): void
 }
 
+/**
+ * The rules that its methods keep together:
+ *
+ * 1. `phase` only moves forward. A `Room` is loaded once, and nothing brings it back from `gone`.
+ * 2. A room must stay while the application holds it, while its journal is read, and while memory has
+ *    the only copy of a write (`canGo`). The room only tells its listener, which decides.
+ * 3. `digest` is emptied at the first change, so that no peer is told an outdated one.
+ */
 export class Room {
   /** `options`: it waits for the user's options. `journal`: it is read. `gone`: it was put away. */
   phase: 'options' | 'journal' | 'loaded' | 'gone' = 'options'

@@ -46,6 +46,14 @@ export type RedialOwner<Link> = {
   wait(wait: { waitMs: number; failures: number; error: Error | null }): void
 }
 
+/**
+ * The rules that its methods keep together:
+ *
+ * 1. At most one dial is under way, and one timer runs: for the next dial, or to check the link.
+ * 2. A silent link stays until a new connection has opened, because the old one may still recover.
+ * 3. The backoff is reset by `hurry`, and by a link that has lasted for `stableMs`.
+ * 4. After `stop` no link opens. After `finish`, only that of one last dial does.
+ */
 export class Redial<Link extends DialledLink> {
   /** Null while there is no link. */
   link: Link | null = null

@@ -36,6 +36,15 @@ export type Trace = (way: '<' | '>', frame: unknown) => void
 /** An acknowledgement cancels the alarm if that would ring within this time. A later one is rarely its own. */
 const staleMs = 1_000
 
+/**
+ * The rules that its methods keep together:
+ *
+ * 1. The session is pulled only while a read is open, so no frames queue up behind a slow peer.
+ * 2. A wake never pulls at once. It joins the host's `WakeQueue`, so one frame has a turn's writes.
+ * 3. One received frame is handled at a time. The pacer decides when the next is read.
+ * 4. One alarm serves the session's timeouts and its next frame. `#arm` sets it to the earlier.
+ * 5. A session that has ended gets at most `closeMs` for its bye. Then the stream is cut.
+ */
 export class SessionStream implements Duplex<Frame, unknown> {
   readonly source: Source<Frame>
   readonly sink: (read: Source<unknown>) => void

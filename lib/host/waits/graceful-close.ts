@@ -62,6 +62,14 @@ function closingWith(host: string): ReadonlySet<string> {
   return (closingNow ??= new Set()).add(host)
 }
 
+/**
+ * The rules that its methods keep together:
+ *
+ * 1. Each session closes as soon as `isDone` allows it. With `waitFor`, they all close together.
+ * 2. When only the bye's share of `closeMs` is left, all sessions close, whatever their peers lack.
+ * 3. Until then, a node's last dials may add sessions, and the close waits for those dials.
+ * 4. A host with several sessions has the writes if one of those sessions has shown that.
+ */
 export class GracefulClose {
   /** A program that closes both ends in one go expects neither to take more writes. */
   readonly #closingWith = closingWith(this.replica.own.host)

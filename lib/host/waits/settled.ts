@@ -94,7 +94,13 @@ export class AckWaiter {
   }
 }
 
-/** One call of `settled`. */
+/**
+ * One call of `settled`.
+ *
+ * 1. It awaits the writes before the call. If those move to a new author, it follows them.
+ * 2. It counts hosts, not sessions. A host that has confirmed stays confirmed, even if it leaves.
+ * 3. No host is both confirmed and lacking. `update` keeps both sets current, so `check` visits no peer.
+ */
 class AckWait implements PeerWait<string[]> {
   readonly #awaited: AwaitedWrites<OwnWrites>
   readonly #confirmed = new Set<string>()
