@@ -39,7 +39,7 @@ test('opens a file with a list again after a follow graph and one start that fol
   const journal = scratchFolder()
   const counts = []
   for (const follow of [followGraph(), 'all' as const, []]) {
-    const node = await createNode({ journal, net, signed: await signed({ keys: carl.keys, follow }) })
+    const node = createNode({ journal, net, signed: await signed({ keys: carl.keys, follow }) })
     counts.push(node.store.counter('starts').increment().value)
     await node.close()
   }
