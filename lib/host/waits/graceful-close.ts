@@ -99,11 +99,10 @@ export class GracefulClose {
     private readonly time: Time,
     private readonly leave: boolean,
     private readonly lastFailure: () => Error | undefined,
-    /**
-     * Called once after the last session has closed, with the hosts that have not acknowledged all
-     * local writes. `loss` resolves with the text of a warning if writes may be lost.
-     */
-    private readonly onDone: (missing: string[], loss: Promise<string | null>) => void
+    /** Called once after the last session has closed, with the hosts that have not acknowledged all local writes. */
+    private readonly onDone: (missing: string[]) => void,
+    /** Called with the text of a warning if writes may be lost. */
+    private readonly onLoss: (text: string) => void
   ) {}
 
   /**
@@ -192,25 +191,29 @@ export class GracefulClose {
     this.waiting = null
     this.#cancel()
     const missing = [...peers].filter(([, peer]) => !this.#holds(peer)).map(([host]) => host)
-    const loss = this.#loss(missing)
+    this.#reportLoss(missing)
     this.#dials?.stop()
-    this.onDone(missing.length < peers.size ? missing : [...new Set([...missing, ...this.#unfollowing])], loss)
+    this.onDone(missing.length < peers.size ? missing : [...new Set([...missing, ...this.#unfollowing])])
   }
 
-  /** Returns null if the local writes were meant for no peer, or if the journal or a peer has them. */
-  async #loss(missing: string[]): Promise<string | null> {
+  /** Says nothing if the local writes were meant for no peer, or if the journal or a peer has them. */
+  #reportLoss(missing: string[]): void {
     const { own, writer, sessions: { bestGone } } = this.replica
     const meant = [...this.#ends.keys(), ...missing, ...hasFoundNoServer(this.lastFailure()) ? [null] : []]
-    if (meant.length === 0 || writer?.failure === null) return null
-    if (hasWrites(this.replica, [...this.peers.values(), bestGone], this.#matters)) return null
-    const causes = meant.map((host) => ({ host, cause: this.#causeOf(host) }))
+    if (meant.length === 0 || writer?.failure === null) return
+    if (hasWrites(this.replica, [...this.peers.values(), bestGone], this.#matters)) return
+    const report = (): void => {
+      const host = meant.find((one) => one === null || !this.#closingWith.has(one))
+      if (host === undefined) return
+      const peer = host === null ? 'its peer' : `peer "${withoutUserAndQuery(host)}"`
+      this.onLoss(
+        `"${own.host}" has closed before ${peer} confirmed its latest writes, so they may be lost. ${this.#causeOf(host)} ` +
+          'Await settled() before close(), or listen for the event undelivered.'
+      )
+    }
     // The program may still close the other ends in this turn.
-    await Promise.resolve()
-    const first = causes.find(({ host }) => host === null || !this.#closingWith.has(host))
-    if (first === undefined) return null
-    const peer = first.host === null ? 'its peer' : `peer "${withoutUserAndQuery(first.host)}"`
-    return `"${own.host}" has closed before ${peer} confirmed its latest writes, so they may be lost. ${first.cause} ` +
-      'Await settled() before close(), or listen for the event undelivered.'
+    if (closingNow === this.#closingWith) void Promise.resolve().then(report)
+    else report()
   }
 
   #causeOf(host: string | null): string {

@@ -69,7 +69,7 @@ const losses: Record<string, [prepare: (store: Store) => () => void, cause: RegE
 }
 
 for (const [when, [prepare, cause]] of Object.entries(losses)) {
-  test(`warns at close, with the cause, when ${when}`, (t) => {
+  test(`warns at close, with the cause, when ${when}`, async (t) => {
     const [clock, warnings] = [new Clock(), warningsIn(t)]
     const store = storeAt(clock, 'client')
     const meanwhile = prepare(store)
@@ -77,9 +77,9 @@ for (const [when, [prepare, cause]] of Object.entries(losses)) {
     void store.close()
     meanwhile()
     clock.run(2_000)
+    await new Promise(setImmediate)
     t.equal(warnings.length, 1)
     t.match(warnings.join(), cause)
-    t.end()
   })
 }
 
@@ -121,7 +121,7 @@ test('warns when its peer stops while it closes', async (t) => {
   t.match(warnings.join(), /"server".*may be lost/)
 })
 
-test('warns at the close of a flood when its stream finds no server', (t) => {
+test('warns at the close of a flood when its stream finds no server', async (t) => {
   const [clock, warnings] = [new Clock(), warningsIn(t)]
   const flood = createFlood({ host: 'client', time: clock, now: clock.date })
   const peer = new FakePeer(flood.createStream())
@@ -129,8 +129,8 @@ test('warns at the close of a flood when its stream finds no server', (t) => {
   void flood.close()
   peer.stop(refused)
   clock.run(10)
+  await new Promise(setImmediate)
   t.match(warnings.join(), /may be lost.*ECONNREFUSED/)
-  t.end()
 })
 
 const harmless: Record<string, (clock: Clock, store: Store) => void> = {
