@@ -22,7 +22,7 @@ const passesMax = 100
 
 /** Creates the folder `to`, which appears only when it is complete and on the disk. */
 export async function backUpJournal(folder: string, { to }: { to: string }): Promise<void> {
-  if (!existsSync(join(folder, 'journal'))) throw noJournalError(folder)
+  if (isMissing(join(folder, 'journal'))) throw noJournalError(folder)
   if (existsSync(to)) {
     throw new Failure(`${to} exists already; it was left as it is. Give --to a new folder.`, exits.usage)
   }
@@ -34,17 +34,27 @@ export async function backUpJournal(folder: string, { to }: { to: string }): Pro
     makeFolder(dirname(part))
     createFolder(part, folder, statSync(folder).mode)
     // The catalog of `createGroups` comes first, because it must never be ahead of the rooms.
-    if (existsSync(join(folder, 'groups', 'journal'))) await copyCatalog(join(folder, 'groups'), join(part, 'groups'))
-    if (existsSync(join(folder, 'rooms'))) await copyRooms(folder, part)
-    else await copyFile(folder, part, 'journal')
+    if (!isMissing(join(folder, 'groups', 'journal'))) await copyCatalog(join(folder, 'groups'), join(part, 'groups'))
+    if (isMissing(join(folder, 'rooms'))) await copyFile(folder, part, 'journal')
+    else await copyRooms(folder, part)
     // A pub's list comes last, so that it admits each group that was copied.
-    if (existsSync(join(folder, admissionFileName))) await copyFile(folder, part, admissionFileName)
+    if (!isMissing(join(folder, admissionFileName))) await copyFile(folder, part, admissionFileName)
     await new Folder(part).sync()
     await retryBusy(() => renameSync(part, to))
     await new Folder(dirname(part)).sync()
   } catch (error) {
     if (existsSync(part)) rmSync(part, { recursive: true, maxRetries: 3 })
     throw new Failure(`cannot back up ${folder}: ${messageOf(error)}.`)
+  }
+}
+
+/** Unlike `existsSync`, this does not take a file that the user may not reach for a missing one. Copying it then fails. */
+function isMissing(path: string): boolean {
+  try {
+    statSync(path)
+    return false
+  } catch (error) {
+    return ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')
   }
 }
 

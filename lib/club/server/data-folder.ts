@@ -1,18 +1,21 @@
 /**
  * Reads and writes the small JSON files in a pub's data folder. Only their owner can read them.
  */
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { GossipError } from '../../base/errors.js'
 import type { SsbKeys } from '../../entries/signed.js'
 
-/** The value in each file `NAME.json`. By `running`, the operator's commands find the pub. */
-type Values = { keys: SsbKeys; invitation: string; running: { url: string; origin: string; net: string } }
+/** By this, the operator's commands find the pub. */
+export type Running = { url: string; origin: string; net: string }
 
-/** Returns the value in a file, or undefined if there is no such file. */
+/** The value in each file `NAME.json`. */
+type Values = { keys: SsbKeys; invitation: string; running: Running }
+
+/** Returns the value in a file, or undefined if there is no such file. Throws if the user may not read it. */
 export function readValue<Name extends keyof Values>(folder: string, name: Name): Values[Name] | undefined {
   const path = join(folder, `${name}.json`)
-  if (!existsSync(path)) return undefined
+  if (statSync(path, { throwIfNoEntry: false }) === undefined) return undefined
   const text = readFileSync(path, 'utf8')
   try {
     return JSON.parse(text.trim()) as Values[Name]

@@ -3,9 +3,10 @@
  */
 import { parseArgs } from 'node:util'
 import { isObject } from '../../base/json.js'
+import type { SsbKeys } from '../../entries/signed.js'
 import { Login } from '../shared/login.js'
 import { Refusal } from '../shared/refusal.js'
-import { readValue } from './data-folder.js'
+import { readValue, type Running } from './data-folder.js'
 import { lineOf, type Named } from './names.js'
 import type { ListedForOperator } from './operator-routes.js'
 
@@ -40,6 +41,15 @@ const commands: Record<string, Command> = {
   }
 }
 
+function readFolder(folder: string): [Running | undefined, SsbKeys | undefined] {
+  try {
+    return [readValue(folder, 'running'), readValue(folder, 'keys')]
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error
+    throw new Refusal(403, `You may not read the folder "${folder}". Repeat the command as the user who runs the pub.`)
+  }
+}
+
 /**
  * Runs an operator's command, such as `['remove', 'Bob']`, at the pub that runs on this machine.
  * Resolves with the lines to print. Rejects with an error whose message is for the operator.
@@ -53,7 +63,7 @@ export async function operate(args: readonly string[]): Promise<string[]> {
   })
   const command = Object.hasOwn(commands, name) ? commands[name] : undefined
   if (command === undefined || (name === 'remove') !== (words.length > 0)) throw new Refusal(400, usage)
-  const [running, keys] = [readValue(data, 'running'), readValue(data, 'keys')]
+  const [running, keys] = readFolder(data)
   const notRunning = new Refusal(503, `No pub is running with the folder "${data}". Start it, or name its folder with --data.`)
   if (running === undefined || keys === undefined) throw notRunning
   const login = new Login({ keys, identity: keys.id, net: running.net, origin: running.origin, base: running.url })
