@@ -21,6 +21,7 @@ const replace = replacerOf({
   'whether a session carries an author': method(GraphExchange, (it) => it.has),
   'what a session does when the reach changes': method(GraphExchange, (it) => it.note),
   'whether a change is sent on request': method(Backlog, (it) => it['canResend']),
+  'which changes of an author are sent': method(Backlog, (it) => it['serveAuthor']),
   'which repeats a follow excuses': method(Refetches, (it) => it.excuse),
   "what a session expects after the peer's follow": method(FollowExchange, (it) => it['expectStrays']),
   'what becomes of refusals after an unfollow': method(SignedSession, (it) => it['reviewRefusals']),
@@ -67,6 +68,13 @@ export const graphMutations: Mutation[] = [
     name: 'a download goes on after a block',
     story: () => downloadAfter('block', 'connected').sent > 4,
     patches: [replace('whether a change is sent on request', () => () => true)]
+  },
+  {
+    name: 'the newest changes of a requested author are skipped',
+    patches: [replace('which changes of an author are sent', (real) =>
+      function(this: Backlog, author, lack, batch) {
+        return (lack.isLead && lack.asked !== null) || real.call(this, author, lack, batch)
+      })]
   },
   {
     name: 'the answers to follows count as repeats',
