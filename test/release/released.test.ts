@@ -171,9 +171,9 @@ function runExamples(project: Project, version: Version): void {
     const { printed, err } = await runGroups(today, pages.map(({ codes }) => codes), 'import')
     // One example lets a stranger without the key connect, which now brings a warning.
     const rest = err.replaceAll(/^.*PullGossipWarning: .*ERR_KEY.*"stranger".*\n(\(Use .*\n)?/gm, '')
-    // One example of 0.10.0 explains a write that "beta" lacks, and then closes the only copy. That now brings a warning too.
+    // One example, in two wordings, explains a write that "beta" lacks, and then closes the only copy. That now brings a warning too.
     const loss = /^.*PullGossipWarning: "alpha" has closed before peer "beta".*\n(\(Use .*\n)?/m
-    t.equal(version === '0.10.0' ? rest.replace(loss, '') : rest, '')
+    t.equal(version === '0.3.0' || version === '0.10.0' ? rest.replace(loss, '') : rest, '')
     pages.forEach(({ page, codes }, i) => {
       const promised = [...codes.join('').matchAll(/\/\/ prints: (.*)$/gm)].map(([, line = '']) => withoutWording(line))
       t.deepEqual(
