@@ -2,10 +2,10 @@
  * Lists the flags and metrics of the program, and formats them as tables for the docs.
  */
 import type { Command } from 'commander'
-import { Host } from '../program/host/endpoints.js'
+import { ServedNode } from '../program/host/endpoints.js'
 import { programOf } from '../program/program.js'
-import type { Groups } from '../program/groups/groups.js'
-import type { Inbound } from '../program/groups/inbound.js'
+import type { PubGroups } from '../program/groups/groups.js'
+import type { InboundConnections } from '../program/groups/inbound.js'
 import { addMetrics } from '../program/groups/metrics.js'
 import { createNode } from '../lib/entries/node.js'
 
@@ -37,7 +37,7 @@ export function flagsOf(commands: readonly Command[]): Flag[] {
 
 /** Returns the name and help text of each metric that a running host serves. */
 export async function metrics(): Promise<{ name: string; help: string }[]> {
-  const host = new Host(createNode({ host: 'docs', mesh: 'passive' }))
+  const host = new ServedNode(createNode({ host: 'docs', mesh: 'passive' }))
   try {
     await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: false, names: [] } }, null)
     const answer = await fetch(new URL('/metrics', host.url ?? ''))
@@ -52,7 +52,7 @@ export async function metrics(): Promise<{ name: string; help: string }[]> {
 /** Returns the name and help text of each metric of a pub of groups. No value is read, so no pub runs. */
 export function groupMetrics(): { name: string; help: string }[] {
   const all: { name: string; help: string }[] = []
-  addMetrics((name, help) => all.push({ name: `pull_gossip_${name}`, help }), {} as Groups, {} as Inbound)
+  addMetrics((name, help) => all.push({ name: `pull_gossip_${name}`, help }), {} as PubGroups, {} as InboundConnections)
   return all
 }
 

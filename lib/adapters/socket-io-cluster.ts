@@ -7,8 +7,8 @@
  */
 import { isVolatile, Type } from './socket-io-messages.js'
 import type { Answer, Beat, Body, Command, LegacyType, Message } from './socket-io-messages.js'
-import { Requests } from './socket-io-requests.js'
-import { noVersion, Roster } from './socket-io-roster.js'
+import { PendingRequests } from './socket-io-requests.js'
+import { noVersion, ServerRoster } from './socket-io-roster.js'
 import { Topics, type Host } from './socket-io-topic.js'
 
 export type ClusterOptions = { key: string; heartbeatInterval: number; heartbeatTimeout: number }
@@ -33,8 +33,8 @@ const volatileMs = 1_000
 
 export class Cluster {
   readonly id = crypto.randomUUID().slice(0, 8)
-  readonly roster: Roster
-  readonly requests: Requests
+  readonly roster: ServerRoster
+  readonly requests: PendingRequests
   readonly #topics: Topics
   readonly #adapters = new Map<string, Receiver>()
   #version = 0
@@ -44,12 +44,12 @@ export class Cluster {
 
   constructor(private readonly node: Host & { closing: unknown }, private readonly options: ClusterOptions) {
     const { core } = node
-    this.roster = new Roster(core, options.heartbeatTimeout, {
+    this.roster = new ServerRoster(core, options.heartbeatTimeout, {
       ask: (server, version) => this.#nextBeat().asks.set(server, version),
       onLegacyCut: () => this.#tellLegacy(Type.legacyHeartbeat),
       onLoss: () => this.requests.review()
     })
-    this.requests = new Requests(core, this.roster)
+    this.requests = new PendingRequests(core, this.roster)
     this.#topics = new Topics(node, options.key, this.id, (message, sender, host) => this.#receive(message, sender, host))
     if (node.closing !== null) {
       this.#isClosed = true

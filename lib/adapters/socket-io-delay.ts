@@ -19,7 +19,7 @@ const answerMs = 2_000
 /** Clocks count whole milliseconds. Without this margin, a command could miss a socket of its time. */
 const roundingMs = 2
 
-export class Delay {
+export class DelayEstimator {
   /** This host's clock minus the sender's, plus the time in transit. */
   #offsetMs = 0
   #waiting: { at: number; deliver: Deliver }[] = []

@@ -4,7 +4,7 @@
  */
 import type { Core } from '../host/core/core.js'
 import { Type, type Answer } from './socket-io-messages.js'
-import type { Roster } from './socket-io-roster.js'
+import type { ServerRoster } from './socket-io-roster.js'
 
 type Request = {
   nsp: string
@@ -21,10 +21,10 @@ const defaultMs = 5_000
 /** After this part of its timeout, a request stops waiting for servers whose link has ended. */
 const patience = 0.75
 
-export class Requests {
+export class PendingRequests {
   readonly #open = new Map<string, Request>()
 
-  constructor(private readonly core: Core, private readonly roster: Roster) {}
+  constructor(private readonly core: Core, private readonly roster: ServerRoster) {}
 
   /** Begins a request that each server answers once, and returns its id. */
   collect(nsp: string, timeoutMs: number | undefined, done: (error: Error | null, values: unknown[]) => void): string {

@@ -8,7 +8,7 @@
 import { isConnected } from '../host/core/inspect.js'
 import type { Core } from '../host/core/core.js'
 import { alarmOf, type Alarm } from '../base/time.js'
-import { Delay } from './socket-io-delay.js'
+import { DelayEstimator } from './socket-io-delay.js'
 import { Type, type Beat, type Message } from './socket-io-messages.js'
 
 /** Another server. Each namespace of a legacy server counts as a server of its own. */
@@ -16,7 +16,7 @@ type Remote = {
   readonly id: string
   readonly host: string
   /** Null for a legacy server, whose messages have no time. */
-  readonly delay: Delay | null
+  readonly delay: DelayEstimator | null
   names: Set<string>
   /** The version of `names`; `noVersion` before the first list. */
   version: number
@@ -41,7 +41,7 @@ export const noVersion = -1
 /** How long an answer may take by another path. */
 const detourMs = 1_000
 
-export class Roster {
+export class ServerRoster {
   readonly #remotes = new Map<string, Remote>()
   readonly #alarm: Alarm
 
@@ -80,10 +80,10 @@ export class Roster {
   }
 
   /** Records a message of a server. `askedAt` is set for a beat that answers this server. */
-  hear(server: string, host: string, at: number, beat: Beat | null, askedAt: number | undefined): Delay {
+  hear(server: string, host: string, at: number, beat: Beat | null, askedAt: number | undefined): DelayEstimator {
     const isAnswer = askedAt !== undefined
-    const remote: Remote = this.#hear(server, host, () => new Delay(this.core, () => this.#ask(remote)))
-    const delay = remote.delay as Delay
+    const remote: Remote = this.#hear(server, host, () => new DelayEstimator(this.core, () => this.#ask(remote)))
+    const delay = remote.delay as DelayEstimator
     if (isAnswer) {
       remote.askedAt = -Infinity
       remote.cutAt = Infinity
@@ -116,7 +116,7 @@ export class Roster {
     this.callbacks.onLoss()
   }
 
-  #hear(id: string, host: string, delayOf: () => Delay | null): Remote {
+  #hear(id: string, host: string, delayOf: () => DelayEstimator | null): Remote {
     const heardAt = this.core.time.now()
     const remote = this.#remotes.get(id) ??
       { id, host, delay: delayOf(), names: new Set(), version: noVersion, heardAt, askedAt: -Infinity, cutAt: Infinity }

@@ -4,12 +4,12 @@
 import { GossipError } from '../base/errors.js'
 import { encoder } from '../base/json.js'
 import { ignore } from '../base/pull.js'
-import { Queue } from '../base/queue.js'
+import { AsyncQueue } from '../base/async-queue.js'
 import { sha256 } from '../base/sha256.js'
 import { realTime, type Time } from '../base/time.js'
-import { changeIn, Ledger, recordOf, type Change } from './ledger.js'
-import { mergeLost } from './merge.js'
-import { Rules, type Policy } from './rules.js'
+import { changeIn, AdmissionLedger, recordOf, type Change } from './ledger.js'
+import { mergeLost } from './merge-after-restore.js'
+import { AdmissionRules, type Policy } from './rules.js'
 import type { AdmissionStorage } from './storage.js'
 
 /** One of several servers takes members' frames only for this time after the start of its last read. */
@@ -26,13 +26,13 @@ export type Watcher = (change: Change | null) => void
 export class Admissions {
   /** Why the last read has failed, or null. */
   fault: Error | null = null
-  #rules: Rules
+  #rules: AdmissionRules
   #records: string[] = []
   readonly #watchers: Watcher[] = []
   readonly #lossWatchers: ((lost: readonly Change[]) => void)[] = []
   #readAt = -Infinity
   /** Reads and changes take turns. */
-  readonly #queue = new Queue()
+  readonly #queue = new AsyncQueue()
   #nextRead: Promise<void> | null = null
 
   constructor(
@@ -40,11 +40,11 @@ export class Admissions {
     private readonly policy: Policy,
     private readonly time: Time = realTime
   ) {
-    this.#rules = new Rules(new Ledger(), policy)
+    this.#rules = new AdmissionRules(new AdmissionLedger(), policy)
   }
 
   /** The rules on the ledger of the last read. */
-  get rules(): Rules {
+  get rules(): AdmissionRules {
     return this.#rules
   }
 
@@ -80,7 +80,7 @@ export class Admissions {
   }
 
   /** Stores what `decide` returns. If another process has stored a change first, `decide` is called again. */
-  change(decide: (rules: Rules) => Change | null): Promise<void> {
+  change(decide: (rules: AdmissionRules) => Change | null): Promise<void> {
     return this.#queue.run(async () => {
       await this.#read()
       for (let change = decide(this.#rules); change !== null; change = decide(this.#rules)) {
@@ -132,10 +132,10 @@ export class Admissions {
     let stored = await this.storage.read(0)
     if (beginsWith(stored, this.#records)) return this.#learn(stored.slice(this.#records.length))
     stored = await this.#appendMerge(stored)
-    const ledger = new Ledger()
+    const ledger = new AdmissionLedger()
     for (const record of stored) ledger.apply(changeIn(record))
     this.#records = [...stored]
-    this.#rules = new Rules(ledger, this.policy)
+    this.#rules = new AdmissionRules(ledger, this.policy)
     this.#tell(null)
   }
 

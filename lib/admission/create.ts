@@ -3,11 +3,11 @@
  */
 import type { CoreOptions } from '../host/core/options.js'
 import type { RoomsOptions } from '../rooms/options.js'
-import { processPlatform } from '../rooms/process-platform.js'
+import { processPlatform } from '../rooms/nodejs-platform.js'
 import type { Rooms } from '../rooms/rooms.js'
 import { startRooms } from '../rooms/start.js'
 import { startPub, type CreatePubOptions, type Pub } from './pub.js'
-import { hostOfRoom } from './room-host.js'
+import { hostOfRoom } from './journal-host-name.js'
 
 /**
  * Opens a pub. Give each member's connection a stream of `pub.createStream`.

@@ -12,8 +12,8 @@ import { GossipError, isGossipError } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { adopt } from '../journal/file/permissions.js'
 import { Folder, makeFolder } from '../journal/file/folder.js'
-import { withHome } from '../journal/home.js'
-import { remedyOf } from '../journal/remedy.js'
+import { withHome } from '../journal/expand-home.js'
+import { remedyOf } from '../journal/error-remedies.js'
 import type { AdmissionStorage } from './storage.js'
 
 /** A line that counts, and where it begins. */

@@ -56,7 +56,7 @@ export function changeIn(record: string): Change {
   throw new GossipError('ERR_JOURNAL', `the pub's admissions ${problem}; nothing was changed. ${remedy}.`)
 }
 
-export class Ledger {
+export class AdmissionLedger {
   readonly #rooms = new Map<string, RoomEntry>()
   readonly #owners = new Map<string, OwnerEntry>()
   readonly #ownerNames = new Set<string>()

@@ -11,7 +11,7 @@ import { inSlices } from '../base/turns.js'
 import { isGroupRoom } from '../host/core/group-part.js'
 import type { Admissions } from './admissions.js'
 import type { OwnerEntry, Quota } from './ledger.js'
-import type { Rules } from './rules.js'
+import type { AdmissionRules } from './rules.js'
 import { createToken, hashOf } from './token.js'
 
 /** A missing or undefined bound stays as it is. */
@@ -101,14 +101,14 @@ export class Operator {
     )
   }
 
-  private async changeOwner(name: string, next: (entry: OwnerEntry, rules: Rules) => OwnerEntry): Promise<void> {
+  private async changeOwner(name: string, next: (entry: OwnerEntry, rules: AdmissionRules) => OwnerEntry): Promise<void> {
     checkOwner(name)
     await this.admissions.change((rules) => ({ owners: [next(rules.ledger.owner(name), rules)] }))
   }
 }
 
 /** @internal */
-export function* ownersIn(rules: Rules): Work<Owner[]> {
+export function* ownersIn(rules: AdmissionRules): Work<Owner[]> {
   const names = yield* sortInSteps([...rules.ledger.ownerNames], (a, b) => (a < b ? -1 : 1))
   const owners: Owner[] = []
   yield* forEachInSteps(names, 4, (name) => {

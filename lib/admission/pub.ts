@@ -6,20 +6,20 @@ import { withLimits, type GivenLimits } from '../base/limits.js'
 import { call, checkOptions, hasCalls, whole, type Rule } from '../base/option-rules.js'
 import { ignore } from '../base/pull.js'
 import { warn } from '../base/warn.js'
-import { pubOptions } from '../private/pub.js'
+import { pubOptions } from '../private/pub-room-options.js'
 import { checkRoomsOptions, type RoomOptions, type RoomsOptions, type RoomsStreamOptions } from '../rooms/options.js'
 import type { Rooms } from '../rooms/rooms.js'
 import { isSharedStorage } from '../rooms/start.js'
-import { highestBytesMax, type Sharing } from '../rooms/storage/shared.js'
+import { highestBytesMax, type Sharing } from '../rooms/storage/shared-storage.js'
 import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
 import { Admissions } from './admissions.js'
 import { AdmissionFile } from './file.js'
 import type { Refusal } from './messages.js'
 import { boundsIn, checkOwner, Operator, type GivenQuota } from './operator.js'
-import { Responder } from './responder.js'
-import { defaultQuota, type Policy, type Rules } from './rules.js'
+import { RequestResponder } from './request-responder.js'
+import { defaultQuota, type Policy, type AdmissionRules } from './rules.js'
 import type { AdmissionStorage } from './storage.js'
-import { sentenceOnStrays, Upkeep } from './upkeep.js'
+import { sentenceOnStrays, RoomUpkeep } from './room-upkeep.js'
 
 /** The options of `createPub`. Those that `createRooms` has too mean the same. */
 export type CreatePubOptions =
@@ -57,14 +57,14 @@ export class Pub extends Operator {
   readonly rooms: Rooms
   /** @internal The stored groups that had neither an admission nor a ticket at the start. */
   strays: readonly string[] = []
-  private readonly upkeep: Upkeep
+  private readonly upkeep: RoomUpkeep
 
   /** @internal */
   constructor(rooms: Rooms, admissions: Admissions, private readonly debug: CreatePubOptions['debug']) {
     super(admissions)
     this.host = rooms.host
     this.rooms = rooms
-    this.upkeep = new Upkeep(rooms, admissions)
+    this.upkeep = new RoomUpkeep(rooms, admissions)
   }
 
   /**
@@ -90,7 +90,7 @@ export class Pub extends Operator {
     }
     const stream = rooms.createStream({ allow, id, onEnd })
     const onError = (error: unknown): void => upkeep.report(error)
-    const responder = new Responder(stream, { rooms, admissions, traced: { host, debug }, owner, onRefusal, onError })
+    const responder = new RequestResponder(stream, { rooms, admissions, traced: { host, debug }, owner, onRefusal, onError })
     return stream
   }
 
@@ -146,7 +146,7 @@ function admissionsIn(place: AdmissionStorage | RoomsOptions['journal']): (rooms
   throw misuse('a pub with this journal needs the option admissions: a folder, or your own storage')
 }
 
-function optionsOf(room: string, rules: Rules, storeLimits: GivenLimits): RoomOptions {
+function optionsOf(room: string, rules: AdmissionRules, storeLimits: GivenLimits): RoomOptions {
   const options = pubOptions(rules.ticketOf(room), { bytesMax: rules.bytesMaxOf(room) })
   return { ...options, limits: { ...options.limits, ...storeLimits } }
 }

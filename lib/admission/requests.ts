@@ -7,7 +7,7 @@
 import { GossipError, misuse } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { isGroupRoom } from '../host/core/group-part.js'
-import { ticketIn } from '../private/pasted.js'
+import { ticketIn } from '../private/pasted-secrets.js'
 import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
 import { isRefusal, messageIn, refused, roomStates, type Replacement, type Request, type Standing } from './messages.js'
 import { tokenIn } from './token.js'

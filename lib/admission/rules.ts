@@ -3,8 +3,8 @@
  *
  * A decision returns a change, or null if the request was applied before. It throws a refusal.
  */
-import { defaultBytesMax } from '../private/pub.js'
-import type { Change, Ledger, Quota, RoomEntry } from './ledger.js'
+import { defaultBytesMax } from '../private/pub-room-options.js'
+import type { Change, AdmissionLedger, Quota, RoomEntry } from './ledger.js'
 import { refused, type Replacement, type Standing } from './messages.js'
 
 export const defaultQuota: Readonly<Quota> = { roomsMax: 50, bytesMax: defaultBytesMax, dailyMax: 100 }
@@ -27,8 +27,8 @@ export type Policy = {
 /** A room that a member asks for. `isStored`: whether the pub has data under that name. */
 export type Candidate = { room: string; ticket: string; isStored: boolean }
 
-export class Rules {
-  constructor(readonly ledger: Ledger, private readonly policy: Policy) {}
+export class AdmissionRules {
+  constructor(readonly ledger: AdmissionLedger, private readonly policy: Policy) {}
 
   get highestBytesMax(): number {
     return this.policy.highestBytesMax ?? Infinity

@@ -5,7 +5,7 @@ import { toDigits } from '../base/base64.js'
 import { misuse } from '../base/errors.js'
 import { encoder } from '../base/json.js'
 import { sha256 } from '../base/sha256.js'
-import { keyDigits, unformatted } from '../private/pasted.js'
+import { keyDigits, unformatted } from '../private/pasted-secrets.js'
 
 /** What an editor may have replaced with a dash. */
 const hyphens = ['--', '-', '---']

@@ -10,7 +10,7 @@ export type Due = {
   heapIndex: number
 }
 
-export class Deadlines<D extends Due> {
+export class DeadlineHeap<D extends Due> {
   readonly #heap: D[] = []
   readonly #isBefore: (a: D, b: D) => boolean
 

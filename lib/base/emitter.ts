@@ -5,7 +5,7 @@
  * rethrown in a microtask. So it is never lost, and never interrupts the emitting code.
  */
 import { wrongOption } from './errors.js'
-import type { EventNames } from './event-names.js'
+import type { EventNameCheck } from './event-name-check.js'
 import { Shown } from './inspectable.js'
 
 /**
@@ -68,7 +68,7 @@ export class Listeners {
 export class Emitter<E extends { error: [error: unknown, ...more: unknown[]] } & { [K in keyof E]: unknown[] }> extends Shown {
   private readonly listeners = new Listeners()
   /** @internal If a subclass lists its events here, a listener of any other event causes a warning. */
-  protected readonly eventNames: Pick<EventNames<E>, 'check'> | null = null
+  protected readonly eventNames: Pick<EventNameCheck<E>, 'check'> | null = null
 
   /** The value that `JSON.stringify` and `console.log` show, instead of the internal state. */
   toJSON(): unknown {

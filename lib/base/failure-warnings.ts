@@ -13,7 +13,7 @@
  * nor grow the set of causes.
  */
 import { isGossipError, type GossipError, type SessionError } from './errors.js'
-import { closedAtOnce, failedStage, noConnection, rowOf } from './failures.js'
+import { closedAtOnce, failedStage, noConnection, rowOf } from './connection-failures.js'
 import { warn } from './warn.js'
 
 /** These dials take about 30 s, which gives a server time to start. */

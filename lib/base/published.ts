@@ -2,7 +2,7 @@
  * Shows a changing value to the application, as a handle for `useValue`.
  */
 import { Listeners } from './emitter.js'
-import { runUnnested } from './unnested.js'
+import { runUnnested } from './non-reentrant.js'
 
 /** A read-only handle on a changing value. It suits `useValue` of `pull-gossip/react`. */
 export type PublishedHandle<Value> = {

@@ -4,5 +4,5 @@
  */
 export { createGroups } from '../groups/create.js'
 export type { Groups, GroupsEvents, GroupsStreamOptions } from '../groups/groups.js'
-export type { GroupsHandle, GroupState, ListedGroup } from '../groups/list.js'
+export type { GroupsHandle, GroupState, ListedGroup } from '../groups/published-list.js'
 export type { GroupOptions, GroupsOptions, PubCallOptions, RemovalOptions } from '../groups/options.js'

@@ -3,6 +3,6 @@
  */
 export { openGroup } from '../private/group.js'
 export type { Group } from '../private/group.js'
-export { pubOptions } from '../private/pub.js'
-export type { PubBounds, PubOptions } from '../private/pub.js'
+export { pubOptions } from '../private/pub-room-options.js'
+export type { PubBounds, PubOptions } from '../private/pub-room-options.js'
 export { createSecret, roomOf } from '../private/secret.js'

@@ -9,5 +9,5 @@ export type { InsertOptions, Place, Records, RowChanges, UpdateOptions } from '.
 export type { Authored, InvalidRow, Row } from '../records/row-reader.js'
 export type { LiveRows } from '../records/rows.js'
 export type { SchemaIssue, StandardSchema, Validated } from '../records/schema.js'
-export type { FieldKey } from '../records/selection.js'
+export type { FieldKey } from '../records/row-selection.js'
 export type { FieldOf, KeyIn, KeyOf, LiveValue, View } from '../records/view.js'

@@ -22,6 +22,6 @@ export type { OpenRoom, Rooms as AnyRooms, RoomsStatistics } from '../rooms/room
 export { journalsInFolder } from '../rooms/storage/folder.js'
 export type { RoomJournals } from '../rooms/storage/journals.js'
 export { journalsInLevel } from '../rooms/storage/level.js'
-export type { SharedStorage } from '../rooms/storage/shared.js'
+export type { SharedStorage } from '../rooms/storage/shared-storage.js'
 export type { RoomsFrame } from '../rooms/wire/messages.js'
 export type { RoomsStream } from '../rooms/wire/rooms-stream.js'

@@ -8,34 +8,34 @@ import type { RefusalCode } from '../protocol/replica/acceptance.js'
 import type { PendingRoom } from '../rooms/events.js'
 import type { RoomsPeer } from '../rooms/port/peer.js'
 import type { GroupRow } from './group-row.js'
-import type { Context } from './context.js'
-import type { Condition } from './list.js'
-import { Moves } from './pub/moves.js'
+import type { GroupsContext } from './context.js'
+import type { Condition } from './published-list.js'
+import { GroupMoves } from './pub/group-moves.js'
 import { PubLink } from './pub/pub-link.js'
 import { notAdmitted } from './pub/reupload.js'
 import { SentWrites } from './pub/sent-writes.js'
 import { ShortFetches } from './pub/short-fetches.js'
 import type { OwnJournal } from './tabs/own-journal.js'
-import { Siblings } from './tabs/siblings.js'
+import { SiblingJournals } from './tabs/sibling-journals.js'
 
 /** The refusals of a pub that has no space for a room's changes. */
 const spaceRefusals: readonly string[] = ['room', 'share', 'unknown', 'authors'] satisfies RefusalCode[]
 
 export class ActiveTab {
-  readonly siblings: Siblings
+  readonly siblings: SiblingJournals
   readonly pub: PubLink
   readonly sent: SentWrites
-  readonly moves: Moves
+  readonly moves: GroupMoves
   readonly #fetches: ShortFetches
   /** For each stream to the pub, the uploads of the rooms that replace others. */
   readonly #uploads = new WeakMap<RoomsPeer, Map<string, () => boolean>>()
 
   /** @throws GossipError `ERR_OPTION` for a wrong address. */
-  constructor(private readonly context: Context, readonly own: OwnJournal) {
-    this.siblings = new Siblings(context, own)
+  constructor(private readonly context: GroupsContext, readonly own: OwnJournal) {
+    this.siblings = new SiblingJournals(context, own)
     this.pub = new PubLink(context, own)
     this.sent = new SentWrites(context, own, this.pub, this.siblings)
-    this.moves = new Moves(context, this)
+    this.moves = new GroupMoves(context, this)
     this.#fetches = new ShortFetches(context, own.journal)
     own.journal.rooms.on('change', context.reviewSoon).on('close', () => this.siblings.close())
   }

@@ -6,7 +6,7 @@
  */
 import { GossipError, misuse, shown } from '../base/errors.js'
 import { isObject } from '../base/json.js'
-import { Queue } from '../base/queue.js'
+import { AsyncQueue } from '../base/async-queue.js'
 import { isGroupRoom } from '../host/core/group-part.js'
 import type { Device } from './device.js'
 import type { GroupRow } from './group-row.js'
@@ -39,11 +39,11 @@ export function emptyContents(): Contents {
   return { format, epoch: null, isErasing: false, lock: null, journals: [], groups: [] }
 }
 
-export class Catalog {
+export class GroupCatalog {
   /** The contents at the last read or write. */
   value = emptyContents()
   #version = 0
-  readonly #queue = new Queue()
+  readonly #queue = new AsyncQueue()
 
   constructor(private readonly device: Device, private readonly onChange: (isOwn: boolean) => void) {}
 

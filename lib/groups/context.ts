@@ -12,7 +12,7 @@ import { alarmOf, realTime, type Alarm, type Time } from '../base/time.js'
 import { trace } from '../base/trace.js'
 import { Waiters } from '../base/wait.js'
 import { hexOf } from '../host/core/random-ids.js'
-import { Catalog } from './catalog.js'
+import { GroupCatalog } from './catalog.js'
 import type { Device, TabChannel } from './device.js'
 import type { GroupsOptions } from './options.js'
 
@@ -37,9 +37,9 @@ export interface ContextListener {
 /** `outcome` says what the timeout has left behind. `timeoutMs` counts from `startedAt`, or else from the wait's start. */
 export type Deadline = { timeoutMs: number | undefined; outcome: string; cause?: () => Error | null; startedAt?: number }
 
-export class Context {
+export class GroupsContext {
   readonly time: Time
-  readonly catalog: Catalog
+  readonly catalog: GroupCatalog
   isClosed = false
   readonly #alarm: Alarm
   /** The instants at which a review is due. The alarm knows only the next. */
@@ -51,7 +51,7 @@ export class Context {
     this.time = given.time ?? realTime
     this.#waiters = new Waiters(this.time)
     this.#alarm = alarmOf(this.time, () => this.#ring(), true)
-    this.catalog = new Catalog(device, (isOwn) => {
+    this.catalog = new GroupCatalog(device, (isOwn) => {
       if (isOwn) this.tell(['changed'])
       this.review()
     })
@@ -141,12 +141,12 @@ export class Context {
 }
 
 /** Background work by key. Work of one key never overlaps, and pauses after a failure. */
-export class Jobs {
+export class BackgroundJobs {
   readonly #running = new Set<string>()
   readonly #failures = new Map<string, { error: Error; at: number }>()
 
   /** @param isOver says whether the journal or stream of these jobs has ended, so that failures mean nothing */
-  constructor(private readonly context: Context, private readonly isOver: () => boolean) {}
+  constructor(private readonly context: GroupsContext, private readonly isOver: () => boolean) {}
 
   failureOf(key: string): Error | null {
     return this.#failures.get(key)?.error ?? null

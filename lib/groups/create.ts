@@ -2,7 +2,7 @@
  * Opens a device's groups in Node. Pages get `page/index.ts`, with the types of this file.
  */
 import type { Schema } from '../base/schema.js'
-import { openFolder } from './folder.js'
+import { openFolder } from './folder-device.js'
 import { Groups } from './groups.js'
 import { checkGroupsOptions, type GroupsOptions } from './options.js'
 

@@ -21,7 +21,7 @@ export interface Device {
   read(): Promise<Versioned>
   /** Stores the catalog on the disk. Resolves with false if another tab has stored this version first. */
   write(version: number, text: string): Promise<boolean>
-  /** Resolves with all receipts (pub/receipts.ts), by their keys. */
+  /** Resolves with all receipts (pub/ack-receipts.ts), by their keys. */
   readReceipts(): Promise<Map<string, string>>
   /** Stores receipts, and removes those without a text. A crash may lose or cut any of them. */
   writeReceipts(texts: ReadonlyMap<string, string | null>): Promise<void>

@@ -16,7 +16,7 @@
  * | `replaced`: the pub keeps old rooms for this device | `finishMove`, `finishRenewal`, `releaseLater` | `noteReleased` |
  * | `isLacking`: this copy may be the last | `noteLack`, `takeStanding`, `finishRenewal` | `noteLack`, `finishRenewal` |
  *
- * Call the changes only on the draft of `Catalog.update`.
+ * Call the changes only on the draft of `GroupCatalog.update`.
  */
 import type { Replacement, Standing } from '../admission/messages.js'
 import type { Vector } from '../rooms/port/port.js'

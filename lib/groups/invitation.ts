@@ -7,7 +7,7 @@
 import { GossipError, isGossipError, reasonIn } from '../base/errors.js'
 import { groupRoomPrefix, isGroupRoom } from '../host/core/group-part.js'
 import { openGroup } from '../private/group.js'
-import { otherText, unformatted } from '../private/pasted.js'
+import { otherText, unformatted } from '../private/pasted-secrets.js'
 import { readSecret } from '../private/secret.js'
 import { subtleOf } from '../private/web-cipher.js'
 

@@ -4,7 +4,7 @@
 import { GossipError } from '../base/errors.js'
 import type { ActiveTab } from './active-tab.js'
 import { isMoving, type GroupRow } from './group-row.js'
-import type { Condition } from './list.js'
+import type { Condition } from './published-list.js'
 
 /** The situations in which a device may have the last copy, in the order in which the error names them. */
 const sentences = {

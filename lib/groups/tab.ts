@@ -26,13 +26,13 @@ import type { ClockAlarm } from '../host/core/events.js'
 import type { Filling } from '../host/core/history-watch.js'
 import type { Contents } from './catalog.js'
 import type { GroupRow } from './group-row.js'
-import { Context, groupsClosed, Jobs, type Deadline, type Notice } from './context.js'
+import { GroupsContext, groupsClosed, BackgroundJobs, type Deadline, type Notice } from './context.js'
 import type { Device } from './device.js'
-import { goneError, type Condition } from './list.js'
+import { goneError, type Condition } from './published-list.js'
 import { ActiveTab } from './active-tab.js'
 import type { GroupsOptions } from './options.js'
 import type { PubConnection } from './pub/pub-link.js'
-import { finishErasing } from './tabs/erasing.js'
+import { finishErasing } from './tabs/finish-erase.js'
 import { HeldJournal } from './tabs/held-journal.js'
 import { RemovalLock } from './tabs/removal-lock.js'
 import { OwnJournal } from './tabs/own-journal.js'
@@ -50,9 +50,9 @@ export interface TabListener {
 }
 
 export class Tab {
-  readonly context: Context
+  readonly context: GroupsContext
   readonly lock: RemovalLock
-  readonly #jobs: Jobs
+  readonly #jobs: BackgroundJobs
   #active: ActiveTab | null = null
   /** The catalog's epoch at the start; null before, and during this tab's `erase`. */
   #epoch: string | null = null
@@ -61,13 +61,13 @@ export class Tab {
   #taking: Promise<void> | null = null
 
   constructor(device: Device, given: GroupsOptions, private readonly listener: TabListener) {
-    this.context = new Context(device, given, {
+    this.context = new GroupsContext(device, given, {
       review: () => this.#review(),
       hear: (notice) => this.#hear(notice),
       report: (error, id) => listener.report(error, id)
     })
     this.lock = new RemovalLock(this.context)
-    this.#jobs = new Jobs(this.context, () => this.context.isClosed)
+    this.#jobs = new BackgroundJobs(this.context, () => this.context.isClosed)
   }
 
   /** Null while this tab has no journal. */
@@ -107,7 +107,7 @@ export class Tab {
     }
   }
 
-  /** Like `Context.until`, for a condition that needs a journal. A hidden tab waits until it is used again. */
+  /** Like `GroupsContext.until`, for a condition that needs a journal. A hidden tab waits until it is used again. */
   until<Result>(condition: (active: ActiveTab) => Result | false, deadline?: Deadline): Promise<Result> {
     return this.context.until(() => {
       const { active } = this

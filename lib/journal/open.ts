@@ -12,14 +12,14 @@ import { realTime } from '../base/time.js'
 import { journalName } from './file/disk.js'
 import { FileJournal } from './file/file.js'
 import { Folder, type CreateFile, makeFolder } from './file/folder.js'
-import { Lock } from './file/lock.js'
-import { bootOf } from './file/owner.js'
-import { hasTilde, withHome } from './home.js'
-import { sourcesHash } from './image/build.js'
+import { FolderLock } from './file/lock.js'
+import { bootOf } from './file/lock-owner.js'
+import { hasTilde, withHome } from './expand-home.js'
+import { sourcesHash } from './image/sources-hash.js'
 import { ImageKeeper } from './image/keeper.js'
-import { measureMemory } from './image/memory.js'
+import { measureMemory } from './image/memory-check.js'
 import { PacedSchedule } from './image/schedule.js'
-import { remedyOf } from './remedy.js'
+import { remedyOf } from './error-remedies.js'
 
 export type JournalOptions = {
   /**
@@ -73,7 +73,7 @@ export async function openJournal(folder: string, options: JournalOptions = {}):
 }
 
 /** An open journal, its lock, and the absolute path of its folder. @internal */
-export type Locked = { journal: Journal; lock: Lock; folder: string }
+export type Locked = { journal: Journal; lock: FolderLock; folder: string }
 
 /**
  * `openJournal` for a caller that keeps more files under the journal's lock. If the folder has no
@@ -126,7 +126,7 @@ function* open(given: string, options: JournalOptions, createFirst?: CreateFile)
       process.emitWarning(`the journal is in ${folder}, not in the home folder. ${advice}`, 'PullGossipWarning')
     }
     makeFolder(folder)
-    const lock = yield* Lock.take(folder, waitMs)
+    const lock = yield* FolderLock.take(folder, waitMs)
     try {
       warnOfDanglingLink(join(folder, journalName))
       const disk = new Folder(folder, createFirst)

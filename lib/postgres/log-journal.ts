@@ -6,11 +6,11 @@
  */
 import { GossipError, isGossipError, shown } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
-import { Queue } from '../base/queue.js'
+import { AsyncQueue } from '../base/async-queue.js'
 import type { Core } from '../host/core/core.js'
 import type { Done, Entry, Journal, Source } from '../protocol/persistence/journal.js'
 import { RoomLog, type LogContext } from './room-log.js'
-import { continueAuthor, spareAuthorOf } from './spare-authors.js'
+import { continueAuthor, spareAuthorOf } from './author-reuse.js'
 
 /** The pause after a compaction for size that has failed, or given way. Each further failure doubles it. */
 const shrinkPauseMs = 10_000
@@ -25,7 +25,7 @@ export class LogJournal implements Journal {
   onFault: ((error: Error) => void) | null = null
   /** Null before `fill`, and if that has failed. */
   #room: { core: Core; log: RoomLog } | null = null
-  readonly #jobs = new Queue()
+  readonly #jobs = new AsyncQueue()
   /** The read that is queued, and has not begun. */
   #nextRead: Promise<void> | null = null
   #isClosed = false

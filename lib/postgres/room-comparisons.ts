@@ -1,23 +1,23 @@
 /**
  * Compares the digests of a peer's rooms with the stored ones, so that equal rooms need no load.
  */
-import { Queue } from '../base/queue.js'
+import { AsyncQueue } from '../base/async-queue.js'
 import { must } from '../protocol/wire/checks.js'
 import { emptyDigest } from '../rooms/loaded-store.js'
 import { verdicts } from '../rooms/wire/messages.js'
-import type { Tables } from './sql/tables.js'
+import type { RoomTables } from './sql/room-tables.js'
 
 /** The lists of one stream that may wait for their answers. A peer sends only a few at a time. */
 const waitingMax = 16
 
 export class RoomComparisons {
-  readonly #askers = new WeakMap<object, { answers: Queue; waiting: number }>()
+  readonly #askers = new WeakMap<object, { answers: AsyncQueue; waiting: number }>()
 
-  constructor(private readonly tables: Tables, private readonly onError: (error: unknown) => void) {}
+  constructor(private readonly tables: RoomTables, private readonly onError: (error: unknown) => void) {}
 
   /** See `Sharing.compare`. */
   add(asker: object, names: string[], digests: (string | null)[], given: string, answer: (verdicts: string) => void): void {
-    const queue = this.#askers.get(asker) ?? { answers: new Queue(), waiting: 0 }
+    const queue = this.#askers.get(asker) ?? { answers: new AsyncQueue(), waiting: 0 }
     this.#askers.set(asker, queue)
     must(queue.waiting < waitingMax, 'want of rooms: too many are unanswered')
     queue.waiting += 1

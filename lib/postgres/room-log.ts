@@ -9,18 +9,18 @@ import { GossipError, shown } from '../base/errors.js'
 import type { Slicer, Work } from '../base/slices.js'
 import { hexOf } from '../host/core/random-ids.js'
 import type { Replica } from '../protocol/replica/replica.js'
-import type { Feed } from './feed.js'
-import { carriedRuns } from './rows/carried.js'
-import { DeadLines } from './rows/dead-lines.js'
+import type { ChangeFeed } from './change-feed.js'
+import { carriedRuns } from './rows/compaction-carry-over.js'
+import { ObsoleteLines } from './rows/obsolete-lines.js'
 import { StoredState } from './rows/stored-state.js'
 import { modeIn } from './rows/owner.js'
-import { Packer } from './rows/packer.js'
-import { Replay } from './rows/replay.js'
+import { RowPacker } from './rows/packer.js'
+import { RowReplay } from './rows/replay.js'
 import type { Row } from './rows/row.js'
-import { logStart, type LogCursor, type LogPart, type Purpose, type Tables } from './sql/tables.js'
+import { logStart, type LogCursor, type LogPart, type Purpose, type RoomTables } from './sql/room-tables.js'
 
 /** What the logs of a server share. A log below `compactBytesMin` is not compacted for its size. */
-export type LogContext = { tables: Tables; feed: Feed; slicer: Slicer; compactBytesMin: number }
+export type LogContext = { tables: RoomTables; feed: ChangeFeed; slicer: Slicer; compactBytesMin: number }
 
 /** What a row costs in the table and its indexes, besides its body. */
 const rowBytes = 150
@@ -39,7 +39,7 @@ export class RoomLog {
   needsRefill = false
   /** Why this load must end without another append; null while it may go on. */
   ending: GossipError | null = null
-  readonly packer: Packer
+  readonly packer: RowPacker
   private stored = new StoredState()
   /** What must be read before the next append. */
   private due: 'nothing' | 'rest' | 'all' = 'all'
@@ -54,7 +54,7 @@ export class RoomLog {
   #compactionBytes = 0
 
   constructor(readonly name: string, private readonly replica: Replica, private readonly context: LogContext) {
-    this.packer = new Packer(replica)
+    this.packer = new RowPacker(replica)
     this.#behindSince = replica.clock()
   }
 
@@ -119,14 +119,14 @@ export class RoomLog {
   /** Removes the values that have ended from the log, unless another server has done that. */
   async scrub(): Promise<void> {
     const { replica, context: { slicer } } = this
-    let dead: DeadLines | undefined
+    let obsolete: ObsoleteLines | undefined
     for (let tries = 0; tries < triesMax; tries += 1) {
       const beganAt = replica.clock()
       const rows = await this.readForCompaction()
       if (this.#bytes === 0) return
       // Values that end later get a scrub of their own.
-      dead ??= await slicer.run(DeadLines.find(rows, replica))
-      if (this.#compactionBytes > 0 && await slicer.run(dead.areGoneFrom(rows))) return
+      obsolete ??= await slicer.run(ObsoleteLines.find(rows, replica))
+      if (this.#compactionBytes > 0 && await slicer.run(obsolete.areGoneFrom(rows))) return
       const isCompacted = await this.#compact(rows, beganAt, 'scrub')
       if (isCompacted) return
     }
@@ -259,7 +259,7 @@ export class RoomLog {
       rows.push(row)
       yield 5 + body.length / 100
     }
-    yield* new Replay(this.replica, this.stored).run(rows)
+    yield* new RowReplay(this.replica, this.stored).run(rows)
     return rows
   }
 

@@ -10,9 +10,9 @@ import type { Core } from '../host/core/core.js'
 import type { CoreOptions } from '../host/core/options.js'
 import { HostClock, loadStore } from '../rooms/loaded-store.js'
 import { coreOptionsOf, type Load, type RoomLoader } from '../rooms/loader.js'
-import { NameQueues } from '../rooms/loads/name-queues.js'
+import { PerRoomQueues } from '../rooms/loads/per-room-queues.js'
 import type { RoomOptions, RoomsOptions } from '../rooms/options.js'
-import { highestBytesMax, type Sharing } from '../rooms/storage/shared.js'
+import { highestBytesMax, type Sharing } from '../rooms/storage/shared-storage.js'
 import { RoomComparisons } from './room-comparisons.js'
 import { LogJournal } from './log-journal.js'
 import type { LogContext } from './room-log.js'
@@ -25,7 +25,7 @@ export class SharedLoader implements RoomLoader, Sharing {
   readonly admissions: AdmissionTable
   /** The journals of the rooms whose first read has begun. */
   readonly journals = new Map<string, LogJournal>()
-  readonly #work = new NameQueues()
+  readonly #work = new PerRoomQueues()
   readonly #clock: HostClock
   readonly #context: LogContext
   readonly #comparisons: RoomComparisons

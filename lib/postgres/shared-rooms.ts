@@ -13,16 +13,16 @@ import { isRoomName, pageOf } from '../rooms/options.js'
 import type { Closable, ListOptions, RoomRule, RoomsOptions, RoomsStreamOptions } from '../rooms/options.js'
 import { Rooms, type OpenRoom, type ServingPlatform } from '../rooms/rooms.js'
 import type { RoomsStream } from '../rooms/wire/rooms-stream.js'
-import type { Feed } from './feed.js'
+import type { ChangeFeed } from './change-feed.js'
 import type { LogContext } from './room-log.js'
 import { SharedLoader, unsupported } from './shared-loader.js'
-import type { News, Tables } from './sql/tables.js'
+import type { News, RoomTables } from './sql/room-tables.js'
 
 /** @internal */
 export class SharedRooms<Store extends Closable = Closable> extends Rooms<Store> {
   declare readonly loader: SharedLoader
-  readonly tables: Tables
-  readonly feed: Feed
+  readonly tables: RoomTables
+  readonly feed: ChangeFeed
 
   /** The feed must have polled once. */
   constructor(given: RoomsOptions, platform: ServingPlatform<Store>, context: Omit<LogContext, 'slicer'>) {

@@ -7,13 +7,13 @@ import { realTime, steady } from '../base/time.js'
 import { warn } from '../base/warn.js'
 import type { Closable, RoomsOptions } from '../rooms/options.js'
 import type { Rooms, ServingPlatform } from '../rooms/rooms.js'
-import { Feed } from './feed.js'
+import { ChangeFeed } from './change-feed.js'
 import { unsupported } from './shared-loader.js'
 import { SharedRooms } from './shared-rooms.js'
 import { Database, usualTimeouts } from './sql/database.js'
-import { upgrade } from './sql/install.js'
+import { upgrade } from './sql/install-schema.js'
 import { labelOf, sourceOf, type PostgresPool } from './sql/pools.js'
-import { Tables } from './sql/tables.js'
+import { RoomTables } from './sql/room-tables.js'
 import { DatabaseUrl } from './url/database-url.js'
 
 /** The options of `roomsInPostgres`. */
@@ -71,9 +71,9 @@ export class PostgresStorage {
     if (given.restored === true) throw unsupported('option restored', 'they notice a restored database by themselves')
     if (given.limits?.roomsMax !== undefined) throw unsupported('limit roomsMax', "limit a user's rooms with allow")
     const { settings } = this
-    const tables = new Tables(await this.connect(), settings.checksClock)
+    const tables = new RoomTables(await this.connect(), settings.checksClock)
     try {
-      const feed = new Feed(tables, settings, given.time ?? realTime, steady(given.now ?? Date.now))
+      const feed = new ChangeFeed(tables, settings, given.time ?? realTime, steady(given.now ?? Date.now))
       await feed.poll()
       await tables.checkRights()
       await tryUpgrade(tables.database)

@@ -2,7 +2,7 @@
  * Keeps the authors' numbers of one direction of a session. A box is bound to its author's id, but
  * a message mostly has only the number.
  */
-import { overLimit } from '../base/failures.js'
+import { overLimit } from '../base/connection-failures.js'
 import { readAuthor } from '../protocol/log/author.js'
 import { must } from '../protocol/wire/checks.js'
 

@@ -16,7 +16,7 @@ import type { Seq } from '../protocol/log/seq-set.js'
 import type { Session } from '../protocol/sync/session.js'
 import type { Late } from '../protocol/wire/message.js'
 import type { Parsed, VectorEntry } from '../protocol/wire/parse.js'
-import { isAnotherAhead, isReportedAsEarly } from './anchors/early-writes.js'
+import { isAnotherAhead, isReportedAsEarly } from './anchors/future-stamp-notices.js'
 import type { PubGauge } from './pub-gauge.js'
 
 type Have = Extract<Parsed, { type: 'have' }>

@@ -4,11 +4,11 @@
  *
  * Whatever is not listed stays here. So a field that the protocol gains cannot leak.
  */
-import { asAscii, askForAscii, isPacked, unpack } from '../protocol/wire/ascii.js'
+import { asAscii, askForAscii, isPacked, unpack } from '../protocol/wire/ascii-escape.js'
 import type { Limits } from '../base/limits.js'
 import { eventKind } from '../protocol/kinds/event.js'
 import type { Ask, Bye, Changes, Frame, Have, Hello, KeyProof, Message, Ping } from '../protocol/wire/message.js'
-import { parseBodies } from '../protocol/wire/unparsed.js'
+import { parseBodies } from '../protocol/wire/unparsed-json.js'
 import { AuthorNumbers } from './author-numbers.js'
 import { boxKind, type Boxes, type Content, type ClearFields } from './boxes.js'
 import { after, all, type Soon } from './cipher.js'

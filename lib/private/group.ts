@@ -17,7 +17,7 @@ import { ClockWatch } from './clock-watch.js'
 import { nodeCipher } from './node-cipher.js'
 import { PubGauge } from './pub-gauge.js'
 import { roomOf, Secret } from './secret.js'
-import { memberLimits } from './sizes.js'
+import { memberLimits } from './frame-sizes.js'
 import { webCipher } from './web-cipher.js'
 
 /** The options that a group excludes, each with the reason. */

@@ -5,7 +5,7 @@
  */
 import type { Core } from '../host/core/core.js'
 import type { Gauge } from '../protocol/wire/message.js'
-import { defaultBytesMax } from './pub.js'
+import { defaultBytesMax } from './pub-room-options.js'
 
 /** Deleting frees little at a pub, so all that it holds counts toward the alarm. */
 const fillingPercent = 50

@@ -4,8 +4,8 @@
  * Add no further way to recognise an object. Where an `id` is missing, the answer is a warning.
  */
 import { isObject } from '../base/json.js'
-import { idOf, originsOf, sortedText, sourcesOf, stringFieldsOf } from './pairs.js'
-import { givenElementsOf, isRemoved, removesInside } from './removals.js'
+import { idOf, originsOf, sortedText, sourcesOf, stringFieldsOf } from './element-pairs.js'
+import { givenElementsOf, isRemoved, removesInside } from './removed-keys.js'
 import { isEqual, isPlainObject, ownField } from './schema.js'
 
 /** One place inside a field, before the update. */

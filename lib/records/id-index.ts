@@ -3,13 +3,13 @@
  */
 import { WeakValues } from '../base/weak-values.js'
 import type { List, Watcher } from './list.js'
-import { Order, type Keys } from './order.js'
+import { SortedKeys, type Keys } from './sorted-keys.js'
 import type { RowReader } from './row-reader.js'
-import { noKey, Selection, type FieldKey, type Finder } from './selection.js'
+import { noKey, RowSelection, type FieldKey, type Finder } from './row-selection.js'
 import type { StoredRow } from './stored-row.js'
 
 export class IdIndex implements Finder, Watcher {
-  readonly #selections = new WeakValues<FieldKey, Selection>()
+  readonly #selections = new WeakValues<FieldKey, RowSelection>()
 
   constructor(private readonly list: List, private readonly reader: RowReader<unknown>) {
     list.watch('id', this)
@@ -19,13 +19,13 @@ export class IdIndex implements Finder, Watcher {
     return this.list.isComplete
   }
 
-  select(id: FieldKey): Selection {
-    return this.#selections.obtain(id, () => new Selection(this.list, this, id))
+  select(id: FieldKey): RowSelection {
+    return this.#selections.obtain(id, () => new RowSelection(this.list, this, id))
   }
 
   keysOf(id: FieldKey): Keys {
     const stored = typeof id === 'string' ? this.list.find(id) : undefined
-    return new Order(stored?.key === undefined || this.reader.read(stored) === undefined ? [] : [[stored.key]])
+    return new SortedKeys(stored?.key === undefined || this.reader.read(stored) === undefined ? [] : [[stored.key]])
   }
 
   complete(): void {

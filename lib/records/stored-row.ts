@@ -3,7 +3,7 @@
  */
 import { hasShortEdits } from './edit-expiry.js'
 import { fieldName, idDigits, isPosition, isReserved, movedField, placedField } from './format.js'
-import type { Naming, Sorting } from './naming.js'
+import type { RowNaming, Sorting } from './row-naming.js'
 import type { Identity, Port } from './port.js'
 import { isPlainObject } from './schema.js'
 
@@ -21,7 +21,7 @@ export class StoredRow implements Sorting {
   #edited: Set<string> | null = null
 
   /** The row counts as unedited and present at `key`, until it is reviewed. */
-  constructor(private readonly port: Port, private readonly naming: Naming, readonly name: string, key: string) {
+  constructor(private readonly port: Port, private readonly naming: RowNaming, readonly name: string, key: string) {
     this.author = naming.authorOf(name)
     this.key = key
   }

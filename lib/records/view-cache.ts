@@ -5,15 +5,15 @@ import { check, text, type Rule } from '../base/option-rules.js'
 import { FieldIndex, isFieldKey } from './field-index.js'
 import { IdIndex } from './id-index.js'
 import type { Source } from './rows.js'
-import type { FieldKey, Selection } from './selection.js'
+import type { FieldKey, RowSelection } from './row-selection.js'
 import { View } from './view.js'
 
 const keyRule: Rule = ['a string, a number, a boolean or null', isFieldKey]
 
 /** @internal */
-export class Views<Fields> {
+export class ViewCache<Fields> {
   readonly #indexes = new Map<string, FieldIndex | IdIndex>()
-  readonly #views = new WeakMap<Selection, View<Fields>>()
+  readonly #views = new WeakMap<RowSelection, View<Fields>>()
 
   constructor(private readonly source: Source<Fields>) {}
 

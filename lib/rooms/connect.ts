@@ -1,10 +1,10 @@
 /**
  * Implements `rooms.connect`: keeps one stream of rooms to one address, and tells its state.
  */
-import { withoutUserAndQuery } from '../base/address.js'
+import { withoutUserAndQuery } from '../base/redact-address.js'
 import { GossipError, misuse, reasonIn, shown, type SessionError } from '../base/errors.js'
 import { warnOfDial } from '../base/failure-warnings.js'
-import { endedByPeer, stoppedAnswering, unansweredPing } from '../base/failures.js'
+import { endedByPeer, stoppedAnswering, unansweredPing } from '../base/connection-failures.js'
 import { isObject } from '../base/json.js'
 import type { Limits } from '../base/limits.js'
 import { checkOptions, span } from '../base/option-rules.js'
@@ -17,7 +17,7 @@ import { Redial, type DialledLink } from '../transport/redial.js'
 import type { OwnTransport } from '../transport/transport.js'
 import type { PendingRoom } from './events.js'
 import { JoinProgress } from './join-progress.js'
-import type { Network } from './network.js'
+import type { Network } from './network-interface.js'
 import { checkStreamOptions, type RoomRule } from './options.js'
 import type { Rooms } from './rooms.js'
 import { Contact } from './wire/contact.js'

@@ -4,7 +4,7 @@
 import type { Schema } from '../base/schema.js'
 import type { Store } from '../host/store/store.js'
 import type { AnyRoomsOptions, Closable, Takeover } from './options.js'
-import { processPlatform } from './process-platform.js'
+import { processPlatform } from './nodejs-platform.js'
 import type { Rooms as AnyRooms } from './rooms.js'
 import { startRooms } from './start.js'
 

@@ -2,7 +2,7 @@
  * Defines what rooms tell their user: events, and the rooms that are not in sync yet.
  */
 import type { GossipError, SessionError } from '../base/errors.js'
-import { EventNames } from '../base/event-names.js'
+import { EventNameCheck } from '../base/event-name-check.js'
 import type { ClockAlarm } from '../host/core/events.js'
 import type { Filling } from '../host/core/history-watch.js'
 
@@ -61,7 +61,7 @@ export type RoomsEvents = {
 export type Report = <K extends keyof RoomsEvents>(event: K, ...args: RoomsEvents[K]) => void
 
 /** @internal */
-export const roomsEvents = /* @__PURE__ */ new EventNames<RoomsEvents>(
+export const roomsEvents = /* @__PURE__ */ new EventNameCheck<RoomsEvents>(
   'rooms',
   {
     change: true,

@@ -15,11 +15,11 @@ import type { CoreOptions } from '../host/core/options.js'
 import type { Journal } from '../protocol/persistence/journal.js'
 import type { Report } from './events.js'
 import { emptyDigest, HostClock, loadStore, type LoadedStore, type StartState } from './loaded-store.js'
-import { NameQueues } from './loads/name-queues.js'
+import { PerRoomQueues } from './loads/per-room-queues.js'
 import type { RoomOptions, RoomsOptions } from './options.js'
 import { damagedError } from './storage/index-check.js'
 import type { RoomIndex } from './storage/room-index.js'
-import type { Sharing } from './storage/shared.js'
+import type { Sharing } from './storage/shared-storage.js'
 
 /** `isNew` means that the load has created the room. */
 export type Load = { store: LoadedStore; isNew: boolean }
@@ -32,7 +32,7 @@ export class Loader {
   readonly shared: Sharing | null = null
   readonly #startStates = new Map<string, StartState>()
   readonly #clock: HostClock
-  readonly #work = new NameQueues()
+  readonly #work = new PerRoomQueues()
   /** For each name, the drops and renamings that have not finished. */
   readonly #leaving = new Map<string, number>()
   /** For each journal that is being opened, a function that fails its load. */

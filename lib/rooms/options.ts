@@ -9,10 +9,10 @@ import { checkOwnGroup, isGroupRoom } from '../host/core/group-part.js'
 import { coreRules, hostName, type CoreOptions } from '../host/core/options.js'
 import { nameRules, type NameOptions, type SharedStoreOptions } from '../host/store/options.js'
 import type { GivenRoomLimits } from './limits.js'
-import type { Network } from './network.js'
+import type { Network } from './network-interface.js'
 import type { RoomParts } from './parts.js'
 import type { RoomJournals } from './storage/journals.js'
-import type { SharedStorage } from './storage/shared.js'
+import type { SharedStorage } from './storage/shared-storage.js'
 
 /** The options of one room's store. `net` defaults to the room's name. */
 export type RoomOptions = Omit<CoreOptions, 'host' | 'journal' | 'restored' | 'time'> & NameOptions

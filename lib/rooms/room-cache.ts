@@ -4,7 +4,7 @@
  * No request waits for space: a room that may go makes way at once, or else the request is refused.
  * The candidates stand in queues, so that no event looks at all rooms.
  */
-import { Deadlines, type Due } from '../base/deadline-heap.js'
+import { DeadlineHeap, type Due } from '../base/deadline-heap.js'
 import { alarmOf, type Alarm } from '../base/time.js'
 import { Room, type RoomContext, type RoomListener } from './room.js'
 
@@ -39,7 +39,7 @@ export class RoomCache {
   readonly #loading = new Set<Room>()
   /** The last rooms that were put away as idle after a change, each with that time. */
   readonly #departed = new Map<string, number>()
-  readonly #idle = new Deadlines<Entry>()
+  readonly #idle = new DeadlineHeap<Entry>()
   readonly #alarm: Alarm
   /** The room that the application has opened or closed last. */
   #latest = ''

@@ -16,7 +16,7 @@ import type { RoomLimits } from './limits.js'
 import { Loader, type RoomLoader } from './loader.js'
 import { checkRenaming, checkRoomName, checkStreamOptions, pageOf } from './options.js'
 import type { Closable, ListOptions, Platform, RoomsOptions, RoomsStreamOptions } from './options.js'
-import { Releases } from './releases.js'
+import { PendingReleases } from './pending-releases.js'
 import { RightsReview } from './rights-review.js'
 import { RoomCache } from './room-cache.js'
 import { slowMs, type Room, type RoomContext } from './room.js'
@@ -72,7 +72,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   /** @internal */
   readonly loader: RoomLoader
   private readonly warnings: Warnings
-  private readonly releases = new Releases()
+  private readonly releases = new PendingReleases()
   private readonly rightsReview: RightsReview = new RightsReview(this)
   /** @internal Undefined until the first client. */
   protected clients: Clients | undefined

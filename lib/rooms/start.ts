@@ -6,7 +6,7 @@ import { withRoomLimits } from './limits.js'
 import { checkRoomsOptions, type AnyRoomsOptions, type Closable, type RoomsOptions } from './options.js'
 import { Rooms, type ServingPlatform } from './rooms.js'
 import { RoomIndex } from './storage/room-index.js'
-import type { SharedStorage } from './storage/shared.js'
+import type { SharedStorage } from './storage/shared-storage.js'
 
 /** A shared storage starts the rooms itself, so that no other host loads its code. */
 type Starter = SharedStorage & {

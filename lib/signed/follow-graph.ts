@@ -1,8 +1,8 @@
 /**
  * Implements `followGraph()`: follows and blocks that live in the signed store itself.
  *
- * This file has the public calls, and what outlives a store. reach.ts has the stored names and the walk,
- * graph-signing.ts the rule for dropping, and graph-runner.ts runs both on one store.
+ * This file has the public calls, and what outlives a store. follow-reach.ts has the stored names and
+ * the walk, graph-signing.ts the rule for dropping, and graph-runner.ts runs both on one store.
  */
 import { GossipError, misuse, wrongOption } from '../base/errors.js'
 import { isCount } from '../base/limits.js'
@@ -14,7 +14,7 @@ import type { Cryptography } from '../protocol/signed/cryptography.js'
 import { isIdentity, type Identity } from '../protocol/signed/identity.js'
 import { GraphSigned } from './graph-signed.js'
 import type { GraphSigning } from './graph-signing.js'
-import type { Bounds, Distances } from './reach.js'
+import type { Bounds, Distances } from './follow-reach.js'
 import type { Signed } from './signed.js'
 import { GraphRunner, type FollowWarning } from './graph-runner.js'
 

@@ -16,8 +16,8 @@ import { clearPart } from '../protocol/kinds/set.js'
 import { unmarked } from '../protocol/log/marker-names.js'
 import type { Identity } from '../protocol/signed/identity.js'
 import type { GraphSigning } from './graph-signing.js'
-import { blocksName, friendsName } from './lists.js'
-import type { Bounds, Cut, Reach } from './reach.js'
+import { blocksName, friendsName } from './follow-lists.js'
+import type { Bounds, Cut, FollowReach } from './follow-reach.js'
 
 /** A limit keeps posts of somebody in reach from arriving. */
 export type FollowWarning = {
@@ -48,7 +48,7 @@ export class GraphRunner {
   /** Rises at each change of a list that the reach may depend on. */
   #version = 0
   /** The latest walk, with the version at which it began. */
-  #found: { reach: Reach; version: number }
+  #found: { reach: FollowReach; version: number }
   /** Stands for the review that runs or waits; null if there is none. A later one takes its place. */
   #review: object | null = null
   #pauseMs = pauseMsMin
@@ -88,7 +88,7 @@ export class GraphRunner {
   }
 
   /** The reach by the lists as they are now. The store may follow it only a moment later. */
-  get reach(): Reach {
+  get reach(): FollowReach {
     const version = this.#version
     if (this.#found.version < version) this.#found = { reach: atOnce(this.signing.walk()), version }
     return this.#found.reach

@@ -14,9 +14,9 @@ import { Follows } from '../protocol/signed/follows.js'
 import type { Identity } from '../protocol/signed/identity.js'
 import type { SignedNames } from '../protocol/signed/signed-names.js'
 import type { Signing, SigningOptions } from '../protocol/signed/signing.js'
-import { ByIdentity, type AnyHandle, type OwnValue } from './by.js'
+import { ByIdentity, type AnyHandle, type OwnValue } from './by-identity.js'
 import { GraphSigning } from './graph-signing.js'
-import type { Bounds } from './reach.js'
+import type { Bounds } from './follow-reach.js'
 import { Signed } from './signed.js'
 
 /** What this file needs of a follow graph. */

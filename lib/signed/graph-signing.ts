@@ -12,7 +12,7 @@
  * 4. When an identity leaves or enters the reach, no later claim covers what a peer has stated of it.
  *    This host may have ignored those changes meanwhile.
  * 5. When a stray returns, each peer sends all that it has of it, as after any follow. This host sends
- *    what the peer is not known to hold. More would count as repeats (protocol/signed/refetches.ts).
+ *    what the peer is not known to hold. More would count as repeats (protocol/signed/refetch-allowance.ts).
  * 6. A load walks the stored lists before it drops the blocked, and before any session begins.
  * 7. An import takes all identities but the blocked, because their lists may stand in later lines.
  * 8. The journal refuses a start with a list of follows, which would drop strays (seal-journal.ts).
@@ -29,27 +29,27 @@ import type { Replica } from '../protocol/replica/replica.js'
 import { FollowExchange } from '../protocol/signed/follows.js'
 import { identityIn, ownerOf, type Identity } from '../protocol/signed/identity.js'
 import { Signing, type SigningOptions } from '../protocol/signed/signing.js'
-import type { Summaries } from '../protocol/signed/summaries.js'
+import type { ListSummaries } from '../protocol/signed/list-summaries.js'
 import type { Session } from '../protocol/sync/session.js'
-import { Lists } from './lists.js'
-import { walk, type Bounds, type Reach } from './reach.js'
+import { FollowLists } from './follow-lists.js'
+import { walk, type Bounds, type FollowReach } from './follow-reach.js'
 
 export class GraphSigning extends Signing {
-  readonly lists: Lists
+  readonly lists: FollowLists
   /** Called before an import stores a change of a stray. */
   #onStray = (_identity: Identity): void => {}
   /** The identity that `prune` is dropping. */
   #pruned: Identity | null = null
   #isWalkDue = false
-  #loaded: Reach | null = null
+  #loaded: FollowReach | null = null
 
   constructor(replica: Replica, options: SigningOptions, private readonly bounds: Bounds) {
     super(replica, options)
-    this.lists = new Lists(replica, options.identity)
+    this.lists = new FollowLists(replica, options.identity)
   }
 
   /** Finds the reach by the stored lists. It changes nothing. */
-  walk(): Work<Reach> {
+  walk(): Work<FollowReach> {
     return walk(this.lists, { ...this.bounds, followsMax: this.replica.limits.followsMax })
   }
 
@@ -84,7 +84,7 @@ export class GraphSigning extends Signing {
   }
 
   /** Returns the reach at the start. Call it once, after the load. */
-  takeLoaded(): Reach {
+  takeLoaded(): FollowReach {
     const reach = this.#loaded ?? atOnce(this.walk())
     this.#loaded = null
     return reach
@@ -94,7 +94,7 @@ export class GraphSigning extends Signing {
    * Follows the identities in reach and no others, and drops the blocked ones. Returns the stored
    * identities that have entered or left the reach.
    */
-  apply(reach: Reach): Identity[] {
+  apply(reach: FollowReach): Identity[] {
     const changed = this.#setFollows(reach)
     const stored = changed.filter((identity) => this.hasCells(identity))
     this.forgetAtSessions(changed)
@@ -136,7 +136,7 @@ export class GraphSigning extends Signing {
     if (this.canDrop(identity)) super.dropAll(identity)
   }
 
-  protected override exchangeOf(session: Session, summaries: Summaries): FollowExchange {
+  protected override exchangeOf(session: Session, summaries: ListSummaries): FollowExchange {
     return new GraphExchange(session, this.options.follows, summaries)
   }
 
@@ -155,7 +155,7 @@ export class GraphSigning extends Signing {
   }
 
   /** Returns the identities that are now followed, or no longer. */
-  #setFollows({ distances }: Reach): Identity[] {
+  #setFollows({ distances }: FollowReach): Identity[] {
     const { follows } = this.options
     const isNear = (identity: Identity): boolean => (distances.get(identity) ?? -1) >= 0
     const changed = [...new Set([...follows.exceptions, ...distances.keys()])].filter((one) => follows.has(one) !== isNear(one))

@@ -4,7 +4,7 @@
  * Callbacks passed to `soon` run before time advances. Timers run in the order of their deadlines,
  * and in the order of creation if deadlines are equal. So a program always runs the same way.
  */
-import { Deadlines } from '../base/deadline-heap.js'
+import { DeadlineHeap } from '../base/deadline-heap.js'
 import type { Due } from '../base/deadline-heap.js'
 import type { Time } from '../base/time.js'
 import { checkNumber } from './check-number.js'
@@ -23,7 +23,7 @@ export class VirtualClock implements Time {
   readonly epoch = 1_700_000_000_000
   private made = 0
   private turn: (() => void)[] = []
-  private readonly timers = new Deadlines<Timer>((a, b) => a.at < b.at || (a.at === b.at && a.order < b.order))
+  private readonly timers = new DeadlineHeap<Timer>((a, b) => a.at < b.at || (a.at === b.at && a.order < b.order))
   private waiting = 0
 
   constructor(private moment = 0) {}

@@ -7,12 +7,12 @@ import { isGossipError } from '../base/errors.js'
 import type { Store } from '../host/store/store.js'
 import type { Statistics } from '../host/core/peer-view.js'
 import { replicaOf } from './checks/check.js'
-import { differ, differencesOf, describeDifference } from './difference.js'
-import { Spreads } from './drawing.js'
+import { differ, differencesOf, describeDifference } from './cell-differences.js'
+import { Spreads } from './spread-drawing.js'
 import type { SimHost } from './host.js'
 import type { Network } from './network.js'
 import type { Figures, Report } from './report.js'
-import type { Work } from './work.js'
+import type { Work } from './workload.js'
 
 export type ReporterOptions = {
   /** `seed` and `topology` are only copied into the report. */

@@ -18,8 +18,8 @@ import type { Report } from './report.js'
 import { Reporter } from './reporter.js'
 import { pairsOf, topologyOf } from './topology.js'
 import type { Topology } from './topology.js'
-import { kindsFor, Work } from './work.js'
-import type { WorkOptions } from './work.js'
+import { kindsFor, Work } from './workload.js'
+import type { WorkOptions } from './workload.js'
 
 /**
  * The rate of each fault, per virtual minute in the whole network. True means 20, false means 0.

@@ -3,7 +3,7 @@
  *
  * On Node it outputs Buffers, because many modules there require them.
  */
-import { uncalledCodec } from '../base/failures.js'
+import { uncalledCodec } from '../base/connection-failures.js'
 import { doubleline as plain, type Codec } from '../protocol/wire/codec.js'
 import type { Through } from '../base/pull.js'
 

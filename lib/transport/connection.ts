@@ -3,7 +3,7 @@
  */
 import { GossipError, isGossipError, reasonIn } from '../base/errors.js'
 import { isServerMissing } from '../base/failure-warnings.js'
-import { brokenConnection, noConnection } from '../base/failures.js'
+import { brokenConnection, noConnection } from '../base/connection-failures.js'
 import type { Duplex } from '../base/pull.js'
 
 /** An open connection: a duplex stream of bytes, and the identity of the peer. */

@@ -3,8 +3,8 @@
  *
  * Each call of `memory()` creates a separate network. Nodes that should connect must share one.
  */
-import { cannotListen } from '../base/failures.js'
-import { joined } from './pipe.js'
+import { cannotListen } from '../base/connection-failures.js'
+import { joined } from './memory-pipe.js'
 import { unreached, type Connection } from './connection.js'
 import type { Transport } from './transport.js'
 

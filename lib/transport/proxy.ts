@@ -9,7 +9,7 @@ import { BlockList, isIP } from 'node:net'
 import { unescape } from 'node:querystring'
 import type { Duplex } from 'node:stream'
 import { misuse } from '../base/errors.js'
-import { http, https, tls } from './builtin.js'
+import { http, https, tls } from './lazy-builtins.js'
 import { withoutBrackets } from './ip.js'
 
 /**

@@ -3,9 +3,9 @@
  * the link is lost. A `GossipNode` uses `protocol/dial` instead.
  */
 import { Backoff } from '../protocol/dial/backoff.js'
-import { withoutUserAndQuery } from '../base/address.js'
+import { withoutUserAndQuery } from '../base/redact-address.js'
 import type { GossipError } from '../base/errors.js'
-import { stalledSync, unansweredDial } from '../base/failures.js'
+import { stalledSync, unansweredDial } from '../base/connection-failures.js'
 import type { Limits } from '../base/limits.js'
 import { afterPatience } from '../base/patience.js'
 import type { Duplex } from '../base/pull.js'

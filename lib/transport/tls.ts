@@ -8,15 +8,15 @@
 import type { X509Certificate } from 'node:crypto'
 import type { Server, TLSSocket } from 'node:tls'
 import { GossipError, misuse, shown } from '../base/errors.js'
-import { badCertificate, otherTls } from '../base/failures.js'
+import { badCertificate, otherTls } from '../base/connection-failures.js'
 import { limits } from '../base/limits.js'
-import { crypto, tls as tlsOf } from './builtin.js'
+import { crypto, tls as tlsOf } from './lazy-builtins.js'
 import { boundHandshakes, opened, overIp, type Lookup } from './ip.js'
 import { type Connection } from './connection.js'
 import { adviceOn, hasCertificate, noAuthority, pemOf } from './pem.js'
 import { duplexOf } from './socket.js'
 import type { SecuredTransport } from './transport.js'
-import { turnAway } from './turn-away.js'
+import { turnAway } from './refuse-connection.js'
 
 /** PEM text, or the bytes of a file in PEM or DER. */
 export type Pem = string | Uint8Array

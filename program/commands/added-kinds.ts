@@ -5,14 +5,14 @@ import type { Command } from 'commander'
 import { isWhole } from '../../lib/base/limits.js'
 import { isSpan } from '../../lib/protocol/kinds/window.js'
 import { reclaimsMax } from '../common/limits.js'
-import { exits, Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { endingFlag, flag, numberFlag } from '../common/flags.js'
 import { wholeDigits } from '../common/parse-number.js'
 import { figure, plain } from '../common/text.js'
 import { span } from '../common/parse-time.js'
 import { ask, asks, begin, reads, repeats, printAnswer, printRepeated, type AskFlags, type Coherent } from './shared.js'
 import { list, lists, type ListFlags } from './name-list.js'
-import { namesOf } from './name-parts.js'
+import { namesOf } from './name-pages.js'
 
 type Budgeted = Coherent & { value: { available: number; left: number }; spent?: boolean; reclaimed?: number; repeated?: boolean }
 type Counted = Coherent & { value: number; added?: boolean }

@@ -5,11 +5,11 @@ import type { Command } from 'commander'
 import type { Gap } from '../../lib/protocol/events/topic-readers.js'
 import type { Json } from '../../lib/base/json.js'
 import { requestBytesMax } from '../common/limits.js'
-import type { Client } from '../common/host-client.js'
+import type { HostClient } from '../common/host-client.js'
 import { decode } from '../count/decode.js'
-import { Lines, type Line } from '../count/lines.js'
-import { Notes } from '../count/notes.js'
-import { exits, Failure } from '../common/failure.js'
+import { LineSplitter, type Line } from '../count/line-splitter.js'
+import { InputNotes } from '../count/input-notes.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { flag, numberFlag } from '../common/flags.js'
 import { jsonArgument } from '../common/parse-number.js'
 import type { EmitAnswer } from '../http/routes/bus.js'
@@ -79,7 +79,7 @@ function argumentsIn(given: readonly string[], { text }: EmitFlags): readonly un
 }
 
 async function post(
-  client: Client,
+  client: HostClient,
   event: string,
   args: readonly unknown[],
   settle?: number,
@@ -125,8 +125,8 @@ async function emitLines(event: string, given: readonly string[], flags: EmitFla
 async function* linesOf(input: AsyncIterable<Buffer>, terminal: Terminal): AsyncGenerator<string> {
   // Loaded here, because zlib would slow the start of every command.
   const { lineTextOf } = await import('../count/unpack.js')
-  const lines = new Lines(requestBytesMax)
-  const notes = new Notes((text) => terminal.note(text))
+  const lines = new LineSplitter(requestBytesMax)
+  const notes = new InputNotes((text) => terminal.note(text))
   const textOf = (line: Line): string => {
     const { text, isForeign } = decode(line.text)
     if (isForeign && !line.isCut) notes.once('encoding', 'some lines are not in UTF-8; they are read as Windows-1252.', text)

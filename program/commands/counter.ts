@@ -2,7 +2,7 @@
  * Defines the commands `counter incr`, `counter decr` and `counter get`.
  */
 import type { Command } from 'commander'
-import { Failure } from '../common/failure.js'
+import { Failure } from '../common/exit-codes.js'
 import { endingFlag, flag } from '../common/flags.js'
 import { wholeDigits } from '../common/parse-number.js'
 import { byIdentityFlag, printByIdentity, type IdentityFlags } from './identity.js'

@@ -6,7 +6,7 @@
  * before the bytes are decoded. Windows editors also add carriage returns and a byte-order mark.
  */
 import { decode } from '../count/decode.js'
-import { exits, Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/exit-codes.js'
 
 /**
  * A frame. `isWhole`: its end is in the capture. `isForeign`: it is not UTF-8, as frames must be.

@@ -2,7 +2,7 @@
  * Defines the command `delete`.
  */
 import type { Command } from 'commander'
-import { exits, Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { textFlag } from '../common/flags.js'
 import { deletableKinds } from '../common/kinds.js'
 import { asks, begin, printAnswer, printRepeated, repeats, type AskFlags, type Coherent } from './shared.js'

@@ -2,7 +2,7 @@
  * Defines the commands `expiring-counter` and `expiring-register`.
  */
 import type { Command, Option } from 'commander'
-import { exits, Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { flag } from '../common/flags.js'
 import { jsonArgument, wholeDigits } from '../common/parse-number.js'
 import { span } from '../common/parse-time.js'

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs'
 import type { Command, Option } from 'commander'
 import { isIdentity } from '../../lib/protocol/signed/identity.js'
-import { Failure } from '../common/failure.js'
+import { Failure } from '../common/exit-codes.js'
 import { flag } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
 import { plain, shownJson } from '../common/text.js'

@@ -12,7 +12,7 @@ import { admissionFileName } from '../../lib/admission/file.js'
 import { createCopy, createCopyFolder } from '../../lib/journal/file/permissions.js'
 import { Folder, makeFolder } from '../../lib/journal/file/folder.js'
 import { retryBusy } from '../../lib/journal/file/busy-retry.js'
-import { exits, Failure, messageOf } from '../common/failure.js'
+import { exits, Failure, messageOf } from '../common/exit-codes.js'
 import { noJournalError } from './journal-store.js'
 
 const [append, sync] = [promisify(appendFile), promisify(fsync)]

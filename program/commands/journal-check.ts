@@ -2,7 +2,7 @@
  * Implements `journal check`.
  */
 import { check, type Checked } from '../../lib/entries/journal.js'
-import { exits } from '../common/failure.js'
+import { exits } from '../common/exit-codes.js'
 import { Terminal } from '../common/terminal.js'
 import { bytes, figure, plain, table } from '../common/text.js'
 import { noJournalError } from './journal-store.js'

@@ -18,10 +18,10 @@ import { isGossipError } from '../../lib/base/errors.js'
 import { accessOf, createCopy, createLike, type Access } from '../../lib/journal/file/permissions.js'
 import { check } from '../../lib/entries/journal.js'
 import { retryBusy } from '../../lib/journal/file/busy-retry.js'
-import { Snapshot } from '../../lib/journal/file/snapshot.js'
+import { ReadOnlySnapshot } from '../../lib/journal/file/read-only-snapshot.js'
 import { createStore, type Store } from '../../lib/host/store/store.js'
-import { escapeBeyondAscii } from '../../lib/protocol/wire/ascii.js'
-import { exits, Failure, messageOf } from '../common/failure.js'
+import { escapeBeyondAscii } from '../../lib/protocol/wire/ascii-escape.js'
+import { exits, Failure, messageOf } from '../common/exit-codes.js'
 import { limitsOf } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
 import { figure } from '../common/text.js'
@@ -57,9 +57,9 @@ export async function exportJournal(folder: string, flags: ExportFlags): Promise
   }
 }
 
-function snapshotOf(folder: string): Snapshot {
+function snapshotOf(folder: string): ReadOnlySnapshot {
   try {
-    return new Snapshot(folder)
+    return new ReadOnlySnapshot(folder)
   } catch (error) {
     if (!isGossipError(error) || error.code !== 'ERR_LOCKED') throw error
     throw new Failure(

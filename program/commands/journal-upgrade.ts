@@ -2,9 +2,9 @@
  * Runs `pull-gossip journal upgrade`: brings a schema in PostgreSQL to this version's revision.
  */
 import { roomsInPostgres } from '../../lib/entries/postgres.js'
-import { upgrade } from '../../lib/postgres/sql/install.js'
+import { upgrade } from '../../lib/postgres/sql/install-schema.js'
 import { databaseUrlIn } from '../common/database-url.js'
-import { exits, Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { Terminal } from '../common/terminal.js'
 import { plain } from '../common/text.js'
 import { PubDatabase } from '../groups/storage.js'

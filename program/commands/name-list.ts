@@ -6,7 +6,7 @@ import { flag } from '../common/flags.js'
 import type { Row } from '../http/routes/status.js'
 import type { Terminal } from '../common/terminal.js'
 import { begin, reads, printDoubts, type AskFlags, type Coherent } from './shared.js'
-import { partsOf, topOf } from './name-parts.js'
+import { partsOf, topOf } from './name-pages.js'
 
 export type ListFlags = AskFlags & { kind?: string; csv?: boolean; prefix?: string; top?: number }
 

@@ -2,7 +2,7 @@
  * Defines the commands `register set`, `register get` and `register clear`.
  */
 import type { Command, Option } from 'commander'
-import { Failure } from '../common/failure.js'
+import { Failure } from '../common/exit-codes.js'
 import { endingFlag, flag } from '../common/flags.js'
 import { jsonArgument } from '../common/parse-number.js'
 import { shownJson } from '../common/text.js'

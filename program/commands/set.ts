@@ -2,7 +2,7 @@
  * Defines the commands `set add`, `set rm`, `set has`, `set ls` and `set clear`.
  */
 import type { Command } from 'commander'
-import { exits } from '../common/failure.js'
+import { exits } from '../common/exit-codes.js'
 import { endingFlag } from '../common/flags.js'
 import { plain } from '../common/text.js'
 import { byIdentityFlag, printByIdentity, type IdentityFlags } from './identity.js'

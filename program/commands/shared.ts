@@ -3,9 +3,9 @@
  */
 import type { Command } from 'commander'
 import type { Doubt } from '../../lib/host/core/coherence.js'
-import { Client, type Whom } from '../common/host-client.js'
+import { HostClient, type Whom } from '../common/host-client.js'
 import { switchOf } from '../common/environment.js'
-import { exits } from '../common/failure.js'
+import { exits } from '../common/exit-codes.js'
 import { flag } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
 import { plain } from '../common/text.js'
@@ -42,8 +42,8 @@ export function reads(command: Command): Command {
 }
 
 /** Finds the host of a command, and creates its terminal. */
-export async function begin(flags: AskFlags): Promise<{ client: Client; terminal: Terminal }> {
-  return { client: await Client.find(flags), terminal: new Terminal(flags.json === true) }
+export async function begin(flags: AskFlags): Promise<{ client: HostClient; terminal: Terminal }> {
+  return { client: await HostClient.find(flags), terminal: new Terminal(flags.json === true) }
 }
 
 /** The part of an answer that says whether it is complete. */

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs'
 import type { Command } from 'commander'
 import { isGossipError } from '../../lib/base/errors.js'
 import type { Report } from '../../lib/entries/sim.js'
-import { exits, Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { flag, limitFlag, limitsOf, numberFlag } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
 

@@ -4,18 +4,18 @@
  * Their routes are in `http/routes/status.ts`.
  */
 import type { Command } from 'commander'
-import { remedyOf } from '../../lib/journal/remedy.js'
+import { remedyOf } from '../../lib/journal/error-remedies.js'
 import type { NodePeer } from '../../lib/node/node.js'
-import type { Explanation } from '../../lib/host/store/explanation.js'
-import { exits } from '../common/failure.js'
+import type { Explanation } from '../../lib/host/store/explain-name.js'
+import { exits } from '../common/exit-codes.js'
 import { flag, numberFlag } from '../common/flags.js'
 import { kinds } from '../common/kinds.js'
 import { shownSpan } from '../common/parse-time.js'
-import { groupPending } from '../common/pending.js'
+import { groupPending } from '../common/not-sent-groups.js'
 import type { Doubted, Row } from '../http/routes/status.js'
 import type { Terminal } from '../common/terminal.js'
 import { bytes, figure, moment, plain, shownValue, table } from '../common/text.js'
-import type { Problems } from '../groups/shapes.js'
+import type { Problems } from '../groups/response-types.js'
 import { ask, asks, begin, reads, type AskFlags, type Coherent } from './shared.js'
 import { list, lists, type ListFlags } from './name-list.js'
 

@@ -4,7 +4,7 @@
 import { existsSync } from 'node:fs'
 import type { Command, Option } from 'commander'
 import { warn } from '../../lib/base/warn.js'
-import { exits, Failure } from './failure.js'
+import { exits, Failure } from './exit-codes.js'
 import { textFlag } from './flags.js'
 import { isPath } from './paths.js'
 

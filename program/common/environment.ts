@@ -5,9 +5,9 @@
  * derive variables from a service or container called `pull-gossip…`. These are skipped.
  */
 import type { Command, Option } from 'commander'
-import { exits, Failure } from './failure.js'
+import { exits, Failure } from './exit-codes.js'
 import { variablePrefix as prefix } from './flags.js'
-import { flagMeantBy, wordOf } from './meanings.js'
+import { flagMeantBy, wordOf } from './flag-suggestions.js'
 
 /** Variables with the prefix that only the tests read. */
 const foreign = new Set(['PULL_GOSSIP_CHROMIUM'])

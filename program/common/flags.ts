@@ -7,7 +7,7 @@ import { InvalidArgumentError, Option } from 'commander'
 import { withLimits, type Limits } from '../../lib/base/limits.js'
 import { nearest } from '../../lib/base/typos.js'
 import { isGeneration } from '../../lib/protocol/wire/generation.js'
-import { exits, Failure } from './failure.js'
+import { exits, Failure } from './exit-codes.js'
 import { bytesIn } from './parse-size.js'
 import { ending } from './parse-time.js'
 

@@ -4,13 +4,13 @@
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import { urlToHttpOptions } from 'node:url'
-import { http, https } from '../../lib/transport/builtin.js'
-import { withoutSecrets } from '../../lib/transport/secrets.js'
+import { http, https } from '../../lib/transport/lazy-builtins.js'
+import { withoutSecrets } from '../../lib/transport/address-secrets.js'
 import { repeatMs, startAgainMs, startMs, unheardMs } from './limits.js'
-import { eventParser, type SentEvent } from './event-parser.js'
-import { exits, Failure, isAway, messageOf } from './failure.js'
+import { eventParser, type SentEvent } from './sse-parser.js'
+import { exits, Failure, isAway, messageOf } from './exit-codes.js'
 import { hostOf, ownFolder, socketsOf } from './socket-folders.js'
-import { hasHost, throughSocket } from './socket-pipe.js'
+import { hasHost, throughSocket } from './windows-named-pipe.js'
 import { tokenOf } from './token.js'
 import { version } from './version.js'
 
@@ -42,7 +42,7 @@ type Asked = {
   headers?: Record<string, string>
 }
 
-export class Client {
+export class HostClient {
   private constructor(
     private readonly where: string,
     private readonly options: { socketPath: string } | { url: URL },
@@ -62,13 +62,13 @@ export class Client {
    *
    * @throws Failure if there is no host or more than one, or if a flag is empty.
    */
-  static async find({ host, socket, url, token }: Whom): Promise<Client> {
+  static async find({ host, socket, url, token }: Whom): Promise<HostClient> {
     for (const [flag, value] of Object.entries({ host, socket, url })) {
       // Node would treat an empty socket path as localhost:80.
       if (value === '') throw new Failure(`--${flag} is empty: give it a value, or leave it out.`, exits.usage)
     }
-    if (url !== undefined) return new Client(withoutSecrets(url), { url: urlOf(url) }, tokenOf(token, '--token'))
-    const at = (path: string): Client => new Client(path, { socketPath: path }, undefined)
+    if (url !== undefined) return new HostClient(withoutSecrets(url), { url: urlOf(url) }, tokenOf(token, '--token'))
+    const at = (path: string): HostClient => new HostClient(path, { socketPath: path }, undefined)
     if (socket !== undefined) return at(socket)
     for (const end = Date.now() + startMs;; await wait(startAgainMs)) {
       const found = await pathOf(host ?? null)

@@ -2,8 +2,8 @@
  * Explains why a link to another host failed, for the log and for `health`.
  */
 import { isGossipError } from '../../lib/base/errors.js'
-import { peerHasRooms, rowOf } from '../../lib/base/failures.js'
-import { messageOf } from './failure.js'
+import { peerHasRooms, rowOf } from '../../lib/base/connection-failures.js'
+import { messageOf } from './exit-codes.js'
 
 /**
  * Returns the reason of a failed link, or null if the peer only closed it. `whom` is a host, or an

@@ -1,7 +1,7 @@
 /**
  * Parses numbers from the command line. It never rounds, and refuses ambiguous separators.
  */
-import { exits, Failure } from './failure.js'
+import { exits, Failure } from './exit-codes.js'
 
 /**
  * Returns the digits of a whole number.

@@ -2,7 +2,7 @@
  * Expands `~/` in all flags and arguments that name a file or a folder.
  */
 import type { Command, Option } from 'commander'
-import { withHome } from '../../lib/journal/home.js'
+import { withHome } from '../../lib/journal/expand-home.js'
 
 export function isPath({ flags }: Option): boolean {
   return /<(path|file|folder)>/.test(flags)

@@ -6,13 +6,13 @@
  * folder, and more in the folders that all environments share.
  *
  * Any process that can open a socket can write to its host. So a folder must belong to this user,
- * and be closed to all others. On Windows, the user's profile is such a folder (socket-pipe.ts).
+ * and be closed to all others. On Windows, the user's profile is such a folder (windows-named-pipe.ts).
  */
 import { accessSync, constants, lstatSync, mkdirSync, readdirSync, type Stats } from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { makeAll } from '../../lib/journal/file/folder.js'
-import { crypto } from '../../lib/transport/builtin.js'
+import { crypto } from '../../lib/transport/lazy-builtins.js'
 
 const suffix = '.sock'
 const uid = process.getuid?.() ?? -1

@@ -5,7 +5,7 @@
  */
 import type { Command } from 'commander'
 import { nearest } from '../../lib/base/typos.js'
-import { flagByMeaning } from './meanings.js'
+import { flagByMeaning } from './flag-suggestions.js'
 
 /** The words that the library or other programs use for our commands. Only those that exist at that place are suggested. */
 const otherWords: ReadonlyMap<string, readonly string[]> = new Map([

@@ -1,7 +1,7 @@
 /**
  * Validates a bearer token from a flag or an environment variable.
  */
-import { exits, Failure } from './failure.js'
+import { exits, Failure } from './exit-codes.js'
 
 /**
  * Returns a token without trailing white space, which HTTP strips from headers.

@@ -2,21 +2,21 @@
  * Collects counts, and sends them to the host together with the position after them.
  */
 import { batchNamesMax, requestBytesMax } from '../common/limits.js'
-import type { Client } from '../common/host-client.js'
-import { Failure } from '../common/failure.js'
+import type { HostClient } from '../common/host-client.js'
+import { Failure } from '../common/exit-codes.js'
 import type { Count } from './file-reader.js'
 import type { Position } from './position.js'
 
 /** Half of a request. The other half is reserved for the position. */
 const batchBytesMax = requestBytesMax / 2
 
-export class Batch {
+export class CountBatch {
   /** The number of lines in this batch and in all that were sent. */
   lines = 0
   private readonly counts = new Map<string, number>()
   private bytes = 0
 
-  constructor(private readonly client: Pick<Client, 'post'>) {}
+  constructor(private readonly client: Pick<HostClient, 'post'>) {}
 
   get isEmpty(): boolean {
     return this.counts.size === 0

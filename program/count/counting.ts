@@ -5,12 +5,12 @@ import { hostname } from 'node:os'
 import { basename } from 'node:path'
 import type { Readable } from 'node:stream'
 import { setTimeout as wait } from 'node:timers/promises'
-import type { Client } from '../common/host-client.js'
-import { exits, Failure, isAway, messageOf } from '../common/failure.js'
+import type { HostClient } from '../common/host-client.js'
+import { exits, Failure, isAway, messageOf } from '../common/exit-codes.js'
 import type { Terminal } from '../common/terminal.js'
 import { figure } from '../common/text.js'
-import { Batch, codeOf } from './batch.js'
-import { parserOf, type Plan } from './entries.js'
+import { CountBatch, codeOf } from './batch.js'
+import { parserOf, type Plan } from './entry-parsers.js'
 import type { Count } from './file-reader.js'
 import type { LogPath } from './input.js'
 import { LogFiles } from './log-files.js'
@@ -26,7 +26,7 @@ const progressMs = 200
 const quietWaitMs = 2_000
 const oneHostOnly = 'Let one host at a time count a log.'
 
-export type Host = Pick<Client, 'get' | 'post'>
+export type Host = Pick<HostClient, 'get' | 'post'>
 
 export type Options = {
   plan: Plan
@@ -38,8 +38,8 @@ export type Options = {
   pause: () => Promise<void>
 }
 
-export class Counting {
-  private readonly batch: Batch
+export class CountingRun {
+  private readonly batch: CountBatch
   private readonly startedAt = performance.now()
   private shownAt = 0
   /** The current wait for the host, and the reason that was last logged. */
@@ -51,7 +51,7 @@ export class Counting {
     private readonly options: Options,
     private readonly signal: AbortSignal
   ) {
-    this.batch = new Batch(client)
+    this.batch = new CountBatch(client)
   }
 
   get lines(): number {

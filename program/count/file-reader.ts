@@ -2,7 +2,7 @@
  * Reads each entry of one file once, tracks the file's position, and detects a rewrite.
  */
 import { plain } from '../common/text.js'
-import { parserOf, type LogEntry, type EntryParser, type Plan } from './entries.js'
+import { parserOf, type LogEntry, type EntryParser, type Plan } from './entry-parsers.js'
 import { checksum, endOf, extendSteps, type FilePosition, type PartialLine } from './position.js'
 import { windowBytes, type TextFile } from './text-file.js'
 import { refuseArchive } from './unpack.js'

@@ -6,7 +6,7 @@ import { createReadStream } from 'node:fs'
 import { realpath, stat } from 'node:fs/promises'
 import { basename, dirname, join, resolve } from 'node:path'
 import type { Readable } from 'node:stream'
-import { exits, Failure, messageOf } from '../common/failure.js'
+import { exits, Failure, messageOf } from '../common/exit-codes.js'
 
 /** The path of a log. Rotation can put another file at this path. */
 export type LogPath = {

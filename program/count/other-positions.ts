@@ -7,8 +7,8 @@
 import { hostname } from 'node:os'
 import { basename, dirname } from 'node:path'
 import { ownerOf } from '../../lib/protocol/signed/identity.js'
-import type { Client } from '../common/host-client.js'
-import { namesOf } from '../commands/name-parts.js'
+import type { HostClient } from '../common/host-client.js'
+import { namesOf } from '../commands/name-pages.js'
 import { inputOf, type CountKey, type LogPath } from './input.js'
 import {
   endOf,
@@ -23,7 +23,7 @@ import {
 import { isRotated, openLogFiles, pathsIn } from './rotation.js'
 import { TextFile } from './text-file.js'
 
-type Host = Pick<Client, 'get'>
+type Host = Pick<HostClient, 'get'>
 
 /** At a signed host, anybody may write the register. Only the identity in its name is believed. */
 export async function readPosition(client: Host, register: string): Promise<Position | null> {

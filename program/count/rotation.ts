@@ -4,7 +4,7 @@
 import { readdirSync } from 'node:fs'
 import { realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
-import { messageOf } from '../common/failure.js'
+import { messageOf } from '../common/exit-codes.js'
 import { statsOrNull } from './file-stats.js'
 import { TextFile } from './text-file.js'
 

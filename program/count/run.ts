@@ -6,12 +6,12 @@ import { basename } from 'node:path'
 import { patienceMs } from '../common/limits.js'
 import { begin, type AskFlags } from '../commands/shared.js'
 import { interrupted } from '../commands/watch.js'
-import { exits, Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { figure, plain } from '../common/text.js'
-import { Counting } from './counting.js'
-import type { Format } from './entries.js'
+import { CountingRun } from './counting.js'
+import type { Format } from './entry-parsers.js'
 import { inputOf } from './input.js'
-import { Notes } from './notes.js'
+import { InputNotes } from './input-notes.js'
 
 /** The interval at which a log is polled. */
 const pollMs = 250
@@ -24,10 +24,10 @@ export async function count(file: string | undefined, flags: CountFlags): Promis
   checkFile(file, follow)
   const { client, terminal } = await begin(flags)
   const signal = interrupted()
-  const notes = new Notes((text) => terminal.note(`count: ${text}`))
+  const notes = new InputNotes((text) => terminal.note(`count: ${text}`))
   const plan = { prefix: name, by, format: flags.format ?? formatOf(file), notes }
   const pause = (): Promise<void> => wait(pollMs, undefined, { signal }).catch(() => {})
-  const counting = new Counting(client, terminal, { plan, follow, evenSo, patienceMs, pause }, signal)
+  const counting = new CountingRun(client, terminal, { plan, follow, evenSo, patienceMs, pause }, signal)
   const shown = plain(file ?? '')
   try {
     let input = await inputOf(file, { name, by })

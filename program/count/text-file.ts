@@ -4,7 +4,7 @@
 import type { Stats } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { basename } from 'node:path'
-import { Failure } from '../common/failure.js'
+import { Failure } from '../common/exit-codes.js'
 import { statsOf } from './file-stats.js'
 import { formOf, textOf, type Form } from './unpack.js'
 

@@ -4,7 +4,7 @@
  * The gzip framing is parsed here, because Node's gunzip loses text if other data follows a member.
  */
 import * as zlib from 'node:zlib'
-import { exits, Failure, messageOf } from '../common/failure.js'
+import { exits, Failure, messageOf } from '../common/exit-codes.js'
 
 /** How text is stored. All forms but `plain` can be read only from their beginning. */
 export type Form = 'plain' | 'gzip' | 'utf-16le' | 'utf-16be'

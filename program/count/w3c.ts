@@ -1,7 +1,7 @@
 /**
  * Reads the lines of a W3C extended log, as IIS, CloudFront and other CDNs write it.
  */
-import { unquoted } from './rows.js'
+import { unquoted } from './csv-rows.js'
 
 /** A line in which the log describes itself. */
 const directive = /^#(?:Version|Software|Date|Start-Date|End-Date|Remark|(Fields)):(.*)$/

@@ -14,7 +14,7 @@ export type ChildCallbacks = {
   onLoss: (error: Error) => void
 }
 
-export class Child {
+export class ChildHost {
   readonly name: string
   progress: Progress = { files: 0, words: 0, done: false, lag: 0, coherent: false, total: 0, peers: [] }
   private readonly listeners = new Set<(message: HostMessage) => void>()

@@ -5,10 +5,10 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Command } from 'commander'
-import { exits, Failure, messageOf } from '../common/failure.js'
+import { exits, Failure, messageOf } from '../common/exit-codes.js'
 import { flag, numberFlag } from '../common/flags.js'
 import { httpAddress } from '../host/http-address.js'
-import type { Screen } from './report.js'
+import type { DemoScreen } from './report.js'
 import type { WorkerOptions } from './worker.js'
 
 type DemoFlags = { once?: boolean; verbose?: boolean; corpus?: string; pace?: number; http: string }
@@ -44,8 +44,8 @@ Examples:
 }
 
 async function demo({ once, verbose = false, corpus = defaultCorpus(), pace, http }: DemoFlags): Promise<void> {
-  const { Screen } = await import('./report.js')
-  const screen = new Screen(process.stdout, verbose)
+  const { DemoScreen } = await import('./report.js')
+  const screen = new DemoScreen(process.stdout, verbose)
   try {
     if (once === true) {
       const { runOnce } = await import('./once.js')
@@ -60,10 +60,10 @@ async function demo({ once, verbose = false, corpus = defaultCorpus(), pace, htt
   }
 }
 
-async function live(screen: Screen, corpus: string, pace: number, http: string): Promise<void> {
+async function live(screen: DemoScreen, corpus: string, pace: number, http: string): Promise<void> {
   const { address, port } = httpAddress(http)
-  const { Live } = await import('./live.js')
-  const network = new Live(screen, { corpus, pace, address, port })
+  const { LiveDemo } = await import('./live-demo.js')
+  const network = new LiveDemo(screen, { corpus, pace, address, port })
   const stopped = new Promise<void>((resolve) => {
     for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => resolve())
   })

@@ -1,7 +1,7 @@
 /**
  * Defines the messages between the demo and its host processes.
  */
-import type { DemoPeer } from './shapes.js'
+import type { DemoPeer } from './state-types.js'
 import type { FoundWord } from './words.js'
 
 /** A message from the demo to a host. */

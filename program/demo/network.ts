@@ -5,9 +5,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { exceeds } from '../../lib/base/utf8.js'
-import { messageOf } from '../common/failure.js'
+import { messageOf } from '../common/exit-codes.js'
 import { pathBytesMax } from '../host/unix-socket.js'
-import { Child, type ChildCallbacks } from './child.js'
+import { ChildHost, type ChildCallbacks } from './child.js'
 
 export const names = ['α', 'β', 'γ', 'δ', 'ε'] as const
 export type Name = (typeof names)[number]
@@ -34,8 +34,8 @@ type NetworkOptions = ChildCallbacks & {
   pace: number
 }
 
-export class Network {
-  private readonly children = new Map<Name, Child>()
+export class DemoNetwork {
+  private readonly children = new Map<Name, ChildHost>()
   private readonly ports = new Map<Name, number>()
   private readonly cutLinks = new Set<string>()
   private readonly folder = makeSocketFolder()
@@ -44,11 +44,11 @@ export class Network {
   constructor(private readonly options: NetworkOptions) {}
 
   /** Undefined while the host is down. */
-  child(name: Name): Child | undefined {
+  child(name: Name): ChildHost | undefined {
     return this.children.get(name)
   }
 
-  get running(): Child[] {
+  get running(): ChildHost[] {
     return names.flatMap((name) => this.children.get(name) ?? [])
   }
 
@@ -64,7 +64,7 @@ export class Network {
   }
 
   /** Starts a host with an empty store. A restarted host listens on its previous port. */
-  async start(name: Name): Promise<Child> {
+  async start(name: Name): Promise<ChildHost> {
     if (this.isEnded) throw new Error('the demo has ended; no host can be started.')
     const { pace, onNote, onLoss } = this.options
     const expect = names.filter((other) => other !== name)
@@ -73,7 +73,7 @@ export class Network {
       this.children.delete(name)
       onLoss(error)
     }
-    const child = new Child(options, { onNote, onLoss: lost })
+    const child = new ChildHost(options, { onNote, onLoss: lost })
     // Registers the process before waiting for it, so that `end` can always kill it.
     this.children.set(name, child)
     const { port } = await child.next('listening')

@@ -4,15 +4,15 @@
  * Meanwhile a link is cut and healed, and a host is killed and restarted with an empty store. In
  * the end, each host must have the same counters, sets and registers as a single-process count.
  */
-import { names, Network, seed, type Name } from './network.js'
-import { summaryOf, verdictOf, type Screen } from './report.js'
+import { names, DemoNetwork, seed, type Name } from './network.js'
+import { summaryOf, verdictOf, type DemoScreen } from './report.js'
 import { deal, listCorpus, countExpected } from './words.js'
 
 const deadlineMs = 90_000
 const progressMs = 100
 
 /** Resolves with whether all results are equal. Rejects on a failure, a signal or a timeout. */
-export async function runOnce(screen: Screen, corpus: string, pace: number): Promise<boolean> {
+export async function runOnce(screen: DemoScreen, corpus: string, pace: number): Promise<boolean> {
   let fail: (error: Error) => void = () => {}
   const failure = new Promise<never>((_, reject) => {
     fail = reject
@@ -21,7 +21,7 @@ export async function runOnce(screen: Screen, corpus: string, pace: number): Pro
   const onNote = (text: string, isDetail = false): void => {
     if (screen.isVerbose || !isDetail) screen.say(text)
   }
-  const network = new Network({ pace, onNote, onLoss: (error) => fail(error) })
+  const network = new DemoNetwork({ pace, onNote, onLoss: (error) => fail(error) })
   const timer = setInterval(() => screen.progress(network.running), progressMs)
   const deadline = setTimeout(() => fail(new Error(`not done within ${deadlineMs / 1_000} s.`)), deadlineMs)
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => fail(new Error(`ended by ${signal}.`)))
@@ -34,7 +34,7 @@ export async function runOnce(screen: Screen, corpus: string, pace: number): Pro
   }
 }
 
-async function countAndCompare(network: Network, screen: Screen, corpus: string): Promise<boolean> {
+async function countAndCompare(network: DemoNetwork, screen: DemoScreen, corpus: string): Promise<boolean> {
   const files = listCorpus(corpus)
   const shares = new Map(names.map((name, i) => [name, deal(files, names.length)[i] ?? []]))
   screen.say(`${files.length} files to count under ${corpus}`)
@@ -58,7 +58,12 @@ async function countAndCompare(network: Network, screen: Screen, corpus: string)
 }
 
 /** Cuts a link, kills and restarts a host, and then heals the link. */
-async function injectFaults(network: Network, screen: Screen, corpus: string, shares: Map<Name, string[]>): Promise<void> {
+async function injectFaults(
+  network: DemoNetwork,
+  screen: DemoScreen,
+  corpus: string,
+  shares: Map<Name, string[]>
+): Promise<void> {
   const [alphaFiles = [], gammaFiles = []] = [shares.get('α'), shares.get('γ')]
   const [alpha, gamma] = [network.child('α'), network.child('γ')]
   if (alpha === undefined || gamma === undefined) throw new Error('a host is not running.')

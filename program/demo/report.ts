@@ -12,7 +12,7 @@ const wordMax = 20
 const columnsMax = 80
 const plainProgressMs = 1_000
 
-export class Screen {
+export class DemoScreen {
   private readonly startedAt = performance.now()
   private progressAt = this.startedAt
   private isProgressShown = false

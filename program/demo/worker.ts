@@ -16,7 +16,7 @@ import type { PeerView } from '../../lib/host/core/peer-view.js'
 import type { Connection } from '../../lib/transport/connection.js'
 import { tcp } from '../../lib/transport/tcp.js'
 import type { Listener, Transport } from '../../lib/transport/transport.js'
-import { Host } from '../host/endpoints.js'
+import { ServedNode } from '../host/endpoints.js'
 import type { HostCommand, HostMessage, Progress, Report, Traffic } from './messages.js'
 import { elementOf, isFoundWord, longer, wordsOf, type FoundWord } from './words.js'
 
@@ -43,7 +43,7 @@ export type WorkerOptions = {
 export class Worker {
   private readonly transport = new CuttableTcp()
   private readonly node: GossipNode
-  private readonly host: Host
+  private readonly host: ServedNode
   private readonly pastTraffic = new Map<string, Traffic>()
   private readonly counted = { files: 0, words: 0, done: false }
   private isPausing = false
@@ -55,7 +55,7 @@ export class Worker {
     const { name, expect, port } = options
     const transports = { tcp: this.transport }
     this.node = createNode({ host: name, mesh: true, expect, listen: addressOf(port), transports, kinds: addedKinds })
-    this.host = new Host(this.node)
+    this.host = new ServedNode(this.node)
     this.node.on('listening', (uri) => void this.listening(Number(uri.split(':')[2])))
     this.node.on('error', (error) => {
       throw error

@@ -3,8 +3,8 @@
  */
 import { realTime, type Time } from '../../lib/base/time.js'
 import { mayBeStarting } from '../../lib/postgres/sql/failures.js'
-import { messageOf } from '../common/failure.js'
-import type { Log } from '../host/base-log.js'
+import { messageOf } from '../common/exit-codes.js'
+import type { BaseLog } from '../host/base-log.js'
 
 const waitMsMax = 60_000
 const pauseMs = 500
@@ -12,7 +12,7 @@ const pauseMs = 500
 /** Repeats `open` while its database does not answer. Resolves with null if the pub is stopped first. */
 export async function whenDatabaseAnswers<Result>(
   open: () => Promise<Result>,
-  log: Pick<Log, 'say'>,
+  log: Pick<BaseLog, 'say'>,
   stopped: Promise<void>,
   time: Time = realTime
 ): Promise<Result | null> {

@@ -4,12 +4,12 @@
 import { withLimits, type Limits } from '../../lib/base/limits.js'
 import { roomLimits, streamLimits, type GivenRoomLimits } from '../../lib/rooms/limits.js'
 import { databaseUrlIn } from '../common/database-url.js'
-import { descriptorsMax } from '../common/descriptors.js'
-import { exits, Failure } from '../common/failure.js'
+import { descriptorsMax } from '../common/file-descriptors.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { limitsOf, variablePrefix } from '../common/flags.js'
 import { doubtfulBytesMax } from '../common/parse-size.js'
 import type { HostFlags } from '../host/run.js'
-import { Proxies } from './proxies.js'
+import { TrustedProxies } from './trusted-proxies.js'
 
 export type Settings = {
   path: string
@@ -22,7 +22,7 @@ export type Settings = {
   /** The limits of each room, and of inbound connections. */
   store: Partial<Limits>
   /** Null without `--trust-proxy`. */
-  proxies: Proxies | null
+  proxies: TrustedProxies | null
   /** Warnings for the log. */
   notes: string[]
 }
@@ -105,7 +105,7 @@ export function settingsOf(flags: HostFlags): Settings {
   const rooms = Object.fromEntries(given.filter(([name]) => name in roomLimits || streamLimits.some((one) => one === name)))
   const store = Object.fromEntries(given.filter(([name]) => !(name in roomLimits)))
   withLimits(store)
-  const proxies = trustProxy.length === 0 ? null : new Proxies(trustProxy)
+  const proxies = trustProxy.length === 0 ? null : new TrustedProxies(trustProxy)
   return { path, journal, listen, admittedMax, rooms, store, proxies, notes: notesOn(limits, defaults.inboundMax) }
 }
 

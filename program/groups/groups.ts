@@ -2,8 +2,8 @@
  * Opens the program's pub, and measures the rooms without loading them.
  */
 import { startPub, type Pub } from '../../lib/admission/pub.js'
-import { hostOfRoom } from '../../lib/admission/room-host.js'
-import type { Rules } from '../../lib/admission/rules.js'
+import { hostOfRoom } from '../../lib/admission/journal-host-name.js'
+import type { AdmissionRules } from '../../lib/admission/rules.js'
 import { ignore } from '../../lib/base/pull.js'
 import { realTime } from '../../lib/base/time.js'
 import { slicerIn } from '../../lib/base/turns.js'
@@ -12,19 +12,19 @@ import { createCore } from '../../lib/host/core/create.js'
 import { journalOf } from '../../lib/host/core/inspect.js'
 import type { CoreOptions } from '../../lib/host/core/options.js'
 import { createStore } from '../../lib/host/store/store.js'
-import { processNetwork } from '../../lib/rooms/process-network.js'
+import { processNetwork } from '../../lib/rooms/nodejs-network.js'
 import type { Rooms } from '../../lib/rooms/rooms.js'
 import { startRooms } from '../../lib/rooms/start.js'
 import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
 import type { HostFlags } from '../host/run.js'
 import type { Settings } from './flags.js'
 import type { PubLog } from './log.js'
-import type { RoomState } from './shapes.js'
+import type { RoomState } from './response-types.js'
 import { concernsAllRooms, folderFaultOf } from './storage-faults.js'
 import { PubFolder, type PubStorage } from './storage.js'
-import { countServed, keptMsOf, surveyOf, type Survey } from './survey.js'
+import { countServed, keptMsOf, surveyOf, type Survey } from './room-survey.js'
 import type { TicketChange, Tickets } from './tickets.js'
-import { roomsNear } from './typos.js'
+import { roomsNear } from './ticket-typos.js'
 
 /** The refusals that the bound of a room's bytes causes. */
 const fullCodes: ReadonlySet<string> = new Set(['room', 'share', 'unknown'])
@@ -32,7 +32,7 @@ const fullCodes: ReadonlySet<string> = new Set(['room', 'share', 'unknown'])
 /** The unused tickets, from the file's end, that are searched for a typing error. */
 const suspectsMax = 5
 
-export class Groups {
+export class PubGroups {
   /** The changes that rooms have refused since the start, by code. */
   readonly refused = new Map<string, number>()
   /** The bound of a room whose owner has none of its own. */
@@ -70,7 +70,7 @@ export class Groups {
     storage: PubStorage,
     tickets: Tickets,
     log: PubLog
-  ): Promise<Groups> {
+  ): Promise<PubGroups> {
     const { bytesMax, ...storeLimits } = settings.store
     const platform = {
       network: processNetwork,
@@ -93,12 +93,12 @@ export class Groups {
       quota: { bytesMax },
       storeLimits
     }, (options) => startRooms(options, platform))
-    const groups: Groups = new Groups(host, pub, tickets, storage, log)
+    const groups: PubGroups = new PubGroups(host, pub, tickets, storage, log)
     await groups.#forgetDeleted()
     return groups
   }
 
-  get rules(): Rules {
+  get rules(): AdmissionRules {
     return this.pub.admissions.rules
   }
 

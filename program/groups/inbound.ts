@@ -14,11 +14,11 @@ import { pipeFrames } from '../../lib/protocol/wire/pipe.js'
 import type { RoomsStream } from '../../lib/rooms/wire/rooms-stream.js'
 import type { Connection } from '../../lib/transport/connection.js'
 import type { Listener } from '../../lib/transport/transport.js'
-import { turnAway } from '../../lib/transport/turn-away.js'
-import { Failure, messageOf } from '../common/failure.js'
-import type { Groups } from './groups.js'
+import { turnAway } from '../../lib/transport/refuse-connection.js'
+import { Failure, messageOf } from '../common/exit-codes.js'
+import type { PubGroups } from './groups.js'
 import type { PubLog } from './log.js'
-import type { Proxies } from './proxies.js'
+import type { TrustedProxies } from './trusted-proxies.js'
 
 type Link = {
   /** The address for the log. */
@@ -32,7 +32,7 @@ type Link = {
 
 type Limit = InboundLimit | 'streamsMax'
 
-export class Inbound {
+export class InboundConnections {
   /** The connections that were refused since the start, by limit or reason. */
   readonly refusals = new Map<string, number>()
   /** The members' requests that were refused since the start, by reason. */
@@ -44,9 +44,9 @@ export class Inbound {
   #isClosed = false
 
   constructor(
-    private readonly groups: Groups,
+    private readonly groups: PubGroups,
     private readonly limits: Limits,
-    private readonly proxies: Proxies | null,
+    private readonly proxies: TrustedProxies | null,
     private readonly log: PubLog
   ) {
     this.#counts = new InboundLimits(limits)

@@ -1,18 +1,18 @@
 /**
  * Writes the log of a pub of groups: its tickets and admissions, its rooms' problems, and its connections.
  */
-import type { Change, Ledger, OwnerEntry, RoomEntry } from '../../lib/admission/ledger.js'
+import type { Change, AdmissionLedger, OwnerEntry, RoomEntry } from '../../lib/admission/ledger.js'
 import { problemOf, type Refusal } from '../../lib/admission/messages.js'
-import { sentenceOnStrays } from '../../lib/admission/upkeep.js'
+import { sentenceOnStrays } from '../../lib/admission/room-upkeep.js'
 import { BoundedMap } from '../../lib/base/bounded-map.js'
 import { isGossipError } from '../../lib/base/errors.js'
 import { isGroupRoom } from '../../lib/host/core/group-part.js'
-import { remedyOf } from '../../lib/journal/remedy.js'
-import { messageOf } from '../common/failure.js'
+import { remedyOf } from '../../lib/journal/error-remedies.js'
+import { messageOf } from '../common/exit-codes.js'
 import { reasonsMax } from '../common/limits.js'
 import type { Terminal } from '../common/terminal.js'
 import { bytes, figure } from '../common/text.js'
-import { Log } from '../host/base-log.js'
+import { BaseLog } from '../host/base-log.js'
 import type { TicketChange, Tickets } from './tickets.js'
 
 /** The rooms that one line names. */
@@ -30,7 +30,7 @@ const storageCodes: ReadonlySet<string> = new Set(['ERR_DISK', 'ERR_JOURNAL', 'E
 
 const addressLimits: ReadonlySet<string> = new Set(['inboundAddressMax', 'pendingAddressMax', 'faultsMax'])
 
-export class PubLog extends Log {
+export class PubLog extends BaseLog {
   readonly #unknown = new BoundedMap<string | null, { since: number; count: number }>(reasonsMax)
   readonly #saidAt = new Map<string, number>()
   readonly #tokenHashes = new Map<string, string | null>()
@@ -84,7 +84,7 @@ export class PubLog extends Log {
   }
 
   /** Lets later lines tell a new token from a new quota. After a restore, the operator repeats those commands. */
-  learnTokens(ledger: Ledger): void {
+  learnTokens(ledger: AdmissionLedger): void {
     for (const name of ledger.ownerNames) this.#tokenHashes.set(name, ledger.owner(name).tokenHash)
   }
 

@@ -5,14 +5,14 @@ import { roomSeriesMax } from '../common/limits.js'
 import type { Expiry } from '../host/certificates.js'
 import { atPath, type Route } from '../http/answer.js'
 import { one, scraperOf, type Add } from '../http/prometheus.js'
-import type { Groups } from './groups.js'
-import type { Inbound } from './inbound.js'
-import { shortNameChars, type RoomState } from './shapes.js'
-import type { Totals } from './survey.js'
+import type { PubGroups } from './groups.js'
+import type { InboundConnections } from './inbound.js'
+import { shortNameChars, type RoomState } from './response-types.js'
+import type { Totals } from './room-survey.js'
 
 const wholeName = new RegExp(`(room="[^"]{${shortNameChars}})[^"]*`, 'g')
 
-export function metricsRoute(groups: Groups, inbound: Inbound, expiry: () => Expiry | null): Route {
+export function metricsRoute(groups: PubGroups, inbound: InboundConnections, expiry: () => Expiry | null): Route {
   const scrape = scraperOf(groups.host, expiry, (add) => addMetrics(add, groups, inbound))
   return atPath('metrics', async ({ isOperator }) => {
     const { type, text } = await scrape()
@@ -21,12 +21,12 @@ export function metricsRoute(groups: Groups, inbound: Inbound, expiry: () => Exp
 }
 
 /** Defines the metrics that a pub of groups adds to those of every host. */
-export function addMetrics(add: Add, groups: Groups, inbound: Inbound): void {
+export function addMetrics(add: Add, groups: PubGroups, inbound: InboundConnections): void {
   pubMetrics(add, groups, inbound)
   roomMetrics(add, groups)
 }
 
-function pubMetrics(add: Add, groups: Groups, inbound: Inbound): void {
+function pubMetrics(add: Add, groups: PubGroups, inbound: InboundConnections): void {
   const { rooms, tickets, refused } = groups
   add(
     'writable',
@@ -63,7 +63,7 @@ function pubMetrics(add: Add, groups: Groups, inbound: Inbound): void {
   add('room_held_max_bytes', 'Bytes of memory that each room may take: the limit bytesMax.', [], () => one(groups.bytesMax))
 }
 
-function roomMetrics(add: Add, groups: Groups): void {
+function roomMetrics(add: Add, groups: PubGroups): void {
   const total = (name: string, help: string, key: keyof Totals): void => {
     add(name, help, [], async () => one((await groups.survey()).totals[key]))
   }

@@ -1,7 +1,7 @@
 /**
  * Keeps groups' secrets and tickets out of a pub's flags and variables, which errors and logs repeat.
  */
-import { exits, Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { variablePrefix } from '../common/flags.js'
 
 /** Also one that is cut off, or is encoded within a link. */

@@ -12,14 +12,14 @@ import { atPath, Refusal, type Answer, type Request, type Route } from '../http/
 import { Query } from '../http/query.js'
 import { assetRoute } from '../http/routes/assets.js'
 import { probeRoute } from '../http/routes/probes.js'
-import type { Groups } from './groups.js'
-import type { Inbound } from './inbound.js'
+import type { PubGroups } from './groups.js'
+import type { InboundConnections } from './inbound.js'
 import { metricsRoute } from './metrics.js'
-import { shortNameChars, type Problems, type RoomRow, type RoomsAnswer, type RoomState } from './shapes.js'
+import { shortNameChars, type Problems, type RoomRow, type RoomsAnswer, type RoomState } from './response-types.js'
 import { PubFolder } from './storage.js'
-import { searchIn } from './survey.js'
+import { searchIn } from './room-survey.js'
 
-export function routesOf(groups: Groups, inbound: Inbound, expiry: () => Expiry | null): Route[] {
+export function routesOf(groups: PubGroups, inbound: InboundConnections, expiry: () => Expiry | null): Route[] {
   const { host, rooms } = groups
   const since = Date.now()
   return [
@@ -44,7 +44,7 @@ export function routesOf(groups: Groups, inbound: Inbound, expiry: () => Expiry 
   ]
 }
 
-function problemsOf({ fault, tickets }: Groups, { isOperator }: Request): Problems {
+function problemsOf({ fault, tickets }: PubGroups, { isOperator }: Request): Problems {
   const told = (why: string): string => (isOperator() ? why : 'see the log of the pub.')
   return {
     ...fault === null ? {} : { unwritable: told(fault.message) },
@@ -52,7 +52,7 @@ function problemsOf({ fault, tickets }: Groups, { isOperator }: Request): Proble
   }
 }
 
-async function statsOf(groups: Groups): Promise<Answer> {
+async function statsOf(groups: PubGroups): Promise<Answer> {
   const { host } = groups
   const { stored: rooms, full, diskBytes } = (await groups.survey()).totals
   const { loaded, bytes, streams, sessions, loads, evictions, refusals, failures } = groups.rooms.statistics()
@@ -63,7 +63,7 @@ async function statsOf(groups: Groups): Promise<Answer> {
   }
 }
 
-async function roomsOf(groups: Groups, request: Request): Promise<Answer> {
+async function roomsOf(groups: PubGroups, request: Request): Promise<Answer> {
   const query = new Query(request.query, ['search', 'limit'])
   const search = (query.text('search') ?? '').trim().toLowerCase()
   const limit = query.whole('limit', 100, rowsMax)

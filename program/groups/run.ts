@@ -5,10 +5,10 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { isGossipError } from '../../lib/base/errors.js'
 import { withLimits } from '../../lib/base/limits.js'
 import { Transports } from '../../lib/node/links/transports.js'
-import { nodeNetwork } from '../../lib/node/network.js'
+import { nodeNetwork } from '../../lib/node/default-transports.js'
 import { ws, type WebSocketOptions } from '../../lib/transport/ws.js'
 import { withoutDatabases } from '../common/database-url.js'
-import { Failure, messageOf } from '../common/failure.js'
+import { Failure, messageOf } from '../common/exit-codes.js'
 import { followFileMs } from '../common/limits.js'
 import { Terminal } from '../common/terminal.js'
 import { Certificates, mistakesIn, type Expiry } from '../host/certificates.js'
@@ -19,10 +19,10 @@ import { Servers } from '../host/servers.js'
 import { startBasicUpkeep, warnerOf } from '../host/upkeep.js'
 import { whenDatabaseAnswers } from './database-wait.js'
 import { settingsOf } from './flags.js'
-import { Groups } from './groups.js'
-import { Inbound } from './inbound.js'
+import { PubGroups } from './groups.js'
+import { InboundConnections } from './inbound.js'
 import { PubLog } from './log.js'
-import type { Proxies } from './proxies.js'
+import type { TrustedProxies } from './trusted-proxies.js'
 import { routesOf } from './routes.js'
 import { PubDatabase, storageAt } from './storage.js'
 import { Tickets } from './tickets.js'
@@ -44,10 +44,10 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
   log.noteSockets(endpoints.socket)
   logWarnings(log)
   const storage = storageAt(settings.journal, { schema: flags.schema, durable: flags.durable, limits: settings.store })
-  const groups = await whenDatabaseAnswers(() => Groups.open(flags, settings, storage, tickets, log), log, stopped)
+  const groups = await whenDatabaseAnswers(() => PubGroups.open(flags, settings, storage, tickets, log), log, stopped)
   if (groups === null) return lines.end()
   const failed = failureOf(groups, log)
-  const inbound = new Inbound(groups, withLimits(settings.store), settings.proxies, log)
+  const inbound = new InboundConnections(groups, withLimits(settings.store), settings.proxies, log)
   const servers = new Servers()
   let expiry: Expiry | null = null
   const endUpkeep = startBasicUpkeep(log, certificates, (next) => void (expiry = next))
@@ -77,14 +77,14 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
 }
 
 /** A connection gets nothing without a ticket. So a page of any origin is no worse than a program. */
-function admittedBehind(proxies: Proxies | null): WebSocketOptions {
+function admittedBehind(proxies: TrustedProxies | null): WebSocketOptions {
   const admitted = { origins: '*', clients: false }
   if (proxies === null) return admitted
   return { ...admitted, isProxy: (address) => proxies.has(address) }
 }
 
 /** Logs the errors of the rooms. Rejects when another process has taken the journal. */
-function failureOf({ rooms }: Groups, log: PubLog): Promise<never> {
+function failureOf({ rooms }: PubGroups, log: PubLog): Promise<never> {
   const failed = new Promise<never>((_, reject) => {
     rooms.on('error', (error, name) => {
       if (isGossipError(error) && error.code === 'ERR_LOCKED') reject(new Failure(error.message))
@@ -99,7 +99,7 @@ function failureOf({ rooms }: Groups, log: PubLog): Promise<never> {
 }
 
 /** Applies each change of the tickets file, until the rooms are closed. */
-async function followTickets(groups: Groups, log: PubLog): Promise<void> {
+async function followTickets(groups: PubGroups, log: PubLog): Promise<void> {
   const warn = warnerOf(log, groups.tickets)
   while (!groups.rooms.isClosed) {
     try {

@@ -4,7 +4,7 @@
 import { accessSync, constants } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileOf } from '../../lib/rooms/storage/folder.js'
-import { Failure, messageOf } from '../common/failure.js'
+import { Failure, messageOf } from '../common/exit-codes.js'
 
 /** A full or read-only disk; and PostgreSQL's full disk, read-only mode and missing right. */
 const wholeStorageCodes: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EROFS', '53100', '25006', '42501'])

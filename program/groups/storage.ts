@@ -8,20 +8,20 @@ import type { CreatePubOptions } from '../../lib/admission/pub.js'
 import type { AdmissionStorage } from '../../lib/admission/storage.js'
 import { realTime } from '../../lib/base/time.js'
 import { turnOf } from '../../lib/base/turns.js'
-import { withHome } from '../../lib/journal/home.js'
+import { withHome } from '../../lib/journal/expand-home.js'
 import type { JournalOptions } from '../../lib/journal/open.js'
 import { roomsInPostgres, type PostgresOptions, type PostgresStorage } from '../../lib/entries/postgres.js'
 import type { SharedRooms } from '../../lib/postgres/shared-rooms.js'
 import { AdmissionTable } from '../../lib/postgres/sql/admission-table.js'
 import type { Database } from '../../lib/postgres/sql/database.js'
-import { otherSchemasOf } from '../../lib/postgres/sql/install.js'
+import { otherSchemasOf } from '../../lib/postgres/sql/install-schema.js'
 import type { TlsMode } from '../../lib/postgres/url/tls-mode.js'
 import type { Rooms } from '../../lib/rooms/rooms.js'
 import { journalsInFolder } from '../../lib/rooms/storage/folder.js'
 import type { RoomJournals } from '../../lib/rooms/storage/journals.js'
 import { databaseUrlIn, withoutDatabases } from '../common/database-url.js'
-import { exits, Failure } from '../common/failure.js'
-import type { Log } from '../host/base-log.js'
+import { exits, Failure } from '../common/exit-codes.js'
+import type { BaseLog } from '../host/base-log.js'
 
 type Sizes = ReadonlyMap<string, number>
 
@@ -148,7 +148,7 @@ export class PubDatabase implements PubStorage {
   }
 
   /** Logs the schema, and how the connection is protected. */
-  describeIn(log: Log): void {
+  describeIn(log: BaseLog): void {
     const { schema } = this.journal.settings
     const asked = this.journal.url?.tls ?? 'unset'
     const isCheckOff = asked.startsWith('verify-') && process.env['NODE_TLS_REJECT_UNAUTHORIZED'] === '0'

@@ -3,8 +3,8 @@
  *
  * One wrong line refuses the whole file. No message and no label repeats a ticket or a secret.
  */
-import { ticketIn } from '../../lib/private/pasted.js'
-import { exits, Failure, messageOf } from '../common/failure.js'
+import { ticketIn } from '../../lib/private/pasted-secrets.js'
+import { exits, Failure, messageOf } from '../common/exit-codes.js'
 import { ticketsMax } from '../common/limits.js'
 import { namedLines, nameIn } from '../host/follow-file.js'
 import { invisibleIn, linesOf } from '../host/key-file.js'

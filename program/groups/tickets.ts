@@ -2,7 +2,7 @@
  * Knows the rooms that a pub serves, and keeps them equal to its tickets file.
  */
 import { roomOf } from '../../lib/private/secret.js'
-import { Failure, messageOf } from '../common/failure.js'
+import { Failure, messageOf } from '../common/exit-codes.js'
 import { FileChanges } from '../host/file-changes.js'
 import { readTickets } from './ticket-file.js'
 

@@ -3,14 +3,14 @@
  */
 import { BoundedMap } from '../../lib/base/bounded-map.js'
 import { isGossipError } from '../../lib/base/errors.js'
-import { callersOf } from '../common/failure.js'
+import { callersOf } from '../common/exit-codes.js'
 import { expiryMs, reasonsMax } from '../common/limits.js'
 import type { Terminal } from '../common/terminal.js'
 import { moment, plain } from '../common/text.js'
-import { causeOf } from '../http/fault.js'
+import { causeOf } from '../http/format-fault.js'
 import type { Expiry } from './certificates.js'
 
-export class Log {
+export class BaseLog {
   /** The last logged reason, by host or address. */
   protected readonly reasons = new BoundedMap<string, string>(reasonsMax)
   protected ending = false

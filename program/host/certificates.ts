@@ -7,7 +7,7 @@ import { adviceOn, hasCertificate, pemOf } from '../../lib/transport/pem.js'
 import { tls } from '../../lib/transport/tls.js'
 import type { SecuredTransport } from '../../lib/transport/transport.js'
 import { ws, type WebSocketOptions } from '../../lib/transport/ws.js'
-import { exits, Failure, unreadable } from '../common/failure.js'
+import { exits, Failure, unreadable } from '../common/exit-codes.js'
 
 export type CertificateFlags = { listen?: string[]; connect?: string[]; tlsCert?: string; tlsKey?: string; tlsCa?: string }
 

@@ -3,8 +3,8 @@
  */
 import { clientHost } from '../../lib/client/server/server.js'
 import type { Authorize } from '../../lib/host/core/authorize.js'
-import type { ClientRight } from '../../lib/client/server/writes.js'
-import { exits, Failure } from '../common/failure.js'
+import type { ClientRight } from '../../lib/client/server/client-writes.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { suggestion } from '../common/flags.js'
 import type { HostFlags } from './run.js'
 

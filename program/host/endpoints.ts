@@ -7,15 +7,15 @@ import type { GossipNode } from '../../lib/node/node.js'
 import { ws } from '../../lib/transport/ws.js'
 import { meetMs } from '../common/limits.js'
 import type { Endpoints } from './endpoint-flags.js'
-import { messageOf } from '../common/failure.js'
+import { messageOf } from '../common/exit-codes.js'
 import type { HostLog } from './log.js'
-import type { Pub } from './pub.js'
+import type { SignedPub } from './signed-pub.js'
 import { kindPaths } from '../common/kinds.js'
 import { unlessAborted, type Route } from '../http/answer.js'
 import { isProbe } from '../http/routes/probes.js'
 import { routesOf } from '../http/routes/all.js'
 import type { HttpServer } from '../http/server.js'
-import { Watch } from '../http/state/host-state.js'
+import { HostStateWatch } from '../http/state/host-state.js'
 import { Servers } from './servers.js'
 
 /** The path of the WebSocket for pages. */
@@ -25,17 +25,17 @@ const sessionPath = '/gossip'
 const values: ReadonlySet<string> = new Set([...kindPaths, 'names'])
 
 /** A node with its endpoints. */
-export class Host {
-  readonly watch: Watch
+export class ServedNode {
+  readonly watch: HostStateWatch
   private readonly servers = new Servers()
 
   constructor(
     readonly node: GossipNode,
     /** With a journal, a write is answered only after the journal has it. */
     private readonly hasJournal = false,
-    pub: Pub | null = null
+    pub: SignedPub | null = null
   ) {
-    this.watch = new Watch(node, pub)
+    this.watch = new HostStateWatch(node, pub)
   }
 
   /** The URL of the page, once HTTP is open. */

@@ -3,7 +3,7 @@
  *
  * The node gets the address with `***` in their place. Only the transport gets the real address.
  */
-import { withoutSecrets } from '../../lib/transport/secrets.js'
+import { withoutSecrets } from '../../lib/transport/address-secrets.js'
 import type { Transport } from '../../lib/transport/transport.js'
 
 export class HiddenTokens {

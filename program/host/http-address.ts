@@ -2,7 +2,7 @@
  * Parses the values of `--http`, `--http-name` and `--http-origin`.
  */
 import { isIP } from 'node:net'
-import { exits, Failure } from '../common/failure.js'
+import { exits, Failure } from '../common/exit-codes.js'
 
 /** Parses `127.0.0.1:8080`, `[::1]:8080`, or the same as a URL. A port alone means the loopback. */
 export function httpAddress(text: string): { address: string; port: number } {

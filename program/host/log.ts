@@ -6,28 +6,28 @@
  */
 import { authorsOf, hasEndedByClock, journalOf, whyNewAuthor } from '../../lib/host/core/inspect.js'
 import { isGossipError } from '../../lib/base/errors.js'
-import { remedyOf } from '../../lib/journal/remedy.js'
+import { remedyOf } from '../../lib/journal/error-remedies.js'
 import type { BusStream } from '../../lib/host/bus/stream.js'
 import type { GossipNode } from '../../lib/node/node.js'
 import { reasonsMax, steadyMs } from '../common/limits.js'
-import { Log } from './base-log.js'
-import { EventLosses, type Loss } from './event-losses.js'
+import { BaseLog } from './base-log.js'
+import { LostBusEvents, type Loss } from './lost-bus-events.js'
 import type { Identity } from '../../lib/protocol/signed/identity.js'
 import { ObstacleLog } from './obstacle-log.js'
 import { reasonOf, withHint } from '../common/link-failure.js'
 import { refusalsOf } from '../common/refusal-advice.js'
-import type { DepartedAuthors } from '../http/state/departed.js'
+import type { DepartedAuthors } from '../http/state/departed-authors.js'
 import type { Terminal } from '../common/terminal.js'
 import { figure, moment } from '../common/text.js'
 
-export class HostLog extends Log {
+export class HostLog extends BaseLog {
   private hasMet = false
   /** The last logged state of coherence. */
   private coherent: boolean
   private cancelTimer: (() => void) | null = null
   /** The refusals logged since the host was last coherent. */
   private readonly refusals = new Set<string>()
-  private losses: EventLosses | null = null
+  private losses: LostBusEvents | null = null
 
   constructor(
     private readonly node: GossipNode,
@@ -72,7 +72,7 @@ export class HostLog extends Log {
         `${subject} ${what}. Hosts keep bufferMax events, each for bufferMs: raise these limits if that is too few`
       )
     }
-    this.losses = new EventLosses(
+    this.losses = new LostBusEvents(
       this.node,
       stream,
       (loss) => say('missed', loss, 'never came here, and no host keeps them any more'),

@@ -5,9 +5,9 @@ import { fstatSync } from 'node:fs'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import { isGossipError } from '../../lib/base/errors.js'
-import { closeLostTerminals } from '../common/descriptors.js'
-import { Failure, messageOf } from '../common/failure.js'
-import type { Log } from './base-log.js'
+import { closeLostTerminals } from '../common/file-descriptors.js'
+import { Failure, messageOf } from '../common/exit-codes.js'
+import type { BaseLog } from './base-log.js'
 import { LogWriter } from './log-writer.js'
 
 /** Takes over the signals and stdout. `stopped` resolves when a signal asks the host to stop. */
@@ -30,7 +30,7 @@ export function exitOnSignal(): void {
 }
 
 /** Sends warnings of this package to the log only. Node still writes other warnings to stderr. */
-export function logWarnings(log: Log): void {
+export function logWarnings(log: BaseLog): void {
   const others = process.listeners('warning')
   process.removeAllListeners('warning')
   process.on('warning', (warning) => {

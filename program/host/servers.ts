@@ -2,17 +2,17 @@
  * Opens and closes the servers of any host: Unix sockets, and HTTP with the page.
  */
 import { isIP } from 'node:net'
-import { Failure, messageOf } from '../common/failure.js'
+import { Failure, messageOf } from '../common/exit-codes.js'
 import { socketMs } from '../common/limits.js'
 import { markedSockets } from '../common/socket-folders.js'
-import { isPipeFile } from '../common/socket-pipe.js'
+import { isPipeFile } from '../common/windows-named-pipe.js'
 import type { Route } from '../http/answer.js'
 import { isAsset } from '../http/routes/assets.js'
 import { HttpServer } from '../http/server.js'
-import type { Log } from './base-log.js'
+import type { BaseLog } from './base-log.js'
 import type { Endpoints } from './endpoint-flags.js'
-import { HostPipe } from './pipe.js'
-import { HostSocket, removeDeserted, Unusable } from './unix-socket.js'
+import { HostPipe } from './named-pipe.js'
+import { HostSocket, removeDeserted, UnusableSocketPath } from './unix-socket.js'
 
 /** The routes of each kind of server. `takeSessions` gets an HTTP server that allows writes. */
 export type Served = { socket: readonly Route[]; http: readonly Route[]; takeSessions?(server: HttpServer): Promise<void> }
@@ -27,7 +27,7 @@ export class Servers {
   private timer: NodeJS.Timeout | null = null
 
   /** @throws Failure if an endpoint cannot be opened. */
-  open(endpoints: Endpoints, log: Log | null, served: Served): Promise<void> {
+  open(endpoints: Endpoints, log: BaseLog | null, served: Served): Promise<void> {
     this.opening = this.openAll(endpoints, log, served)
     return this.opening
   }
@@ -43,7 +43,7 @@ export class Servers {
     await Promise.all([...this.sockets.map((socket) => socket.close(ended)), this.http?.close(ended), ended])
   }
 
-  private async openAll({ socket, http }: Endpoints, log: Log | null, served: Served): Promise<void> {
+  private async openAll({ socket, http }: Endpoints, log: BaseLog | null, served: Served): Promise<void> {
     const more = log === null ? {} : { onError: (error: unknown, during: string) => log.fault(`${during} failed`, error) }
     await this.openSockets(socket ?? [], () => new HttpServer({ routes: served.socket, writer: true, guard: null, ...more }), log)
     if (http === null || this.closing) return
@@ -61,7 +61,7 @@ export class Servers {
    * Opens the sockets, and recreates removed ones. The first socket is required. The others serve
    * commands of other environments, and are optional.
    */
-  private async openSockets(paths: readonly string[], makeServer: () => HttpServer, log: Log | null): Promise<void> {
+  private async openSockets(paths: readonly string[], makeServer: () => HttpServer, log: BaseLog | null): Promise<void> {
     for (const path of paths) {
       if (this.closing) return
       const socket = isPipeFile(path) ? new HostPipe(path, makeServer()) : new HostSocket(path, makeServer)
@@ -69,7 +69,7 @@ export class Servers {
         await socket.open()
         this.sockets.push(socket)
       } catch (error) {
-        if (path === paths[0] || !(error instanceof Unusable)) throw error
+        if (path === paths[0] || !(error instanceof UnusableSocketPath)) throw error
         log?.fault(`no socket is made at ${path}`, error.why)
       }
     }

@@ -7,7 +7,7 @@
 import { rmSync, type Stats } from 'node:fs'
 import { dirname } from 'node:path'
 import { closeOwnSocket, isListening } from '../../lib/transport/unix.js'
-import { Failure, messageOf } from '../common/failure.js'
+import { Failure, messageOf } from '../common/exit-codes.js'
 import { makeFolder, statOf } from '../common/socket-folders.js'
 import type { HttpServer } from '../http/server.js'
 
@@ -27,7 +27,7 @@ export async function removeDeserted(paths: readonly string[]): Promise<void> {
 }
 
 /** The system cannot create a socket at a path, for example because the disk is full. */
-export class Unusable extends Failure {
+export class UnusableSocketPath extends Failure {
   constructor(path: string, readonly why: Error) {
     super(`cannot listen at ${path}: ${messageOf(why)}.`)
   }
@@ -71,7 +71,7 @@ export class HostSocket {
     }
     const server = this.makeServer()
     await new Promise<void>((resolve, reject) => {
-      server.http.on('error', (error) => reject(new Unusable(path, error)))
+      server.http.on('error', (error) => reject(new UnusableSocketPath(path, error)))
       // Node creates the socket synchronously. So the umask affects no other file, and the socket
       // is never open to other users.
       const mask = process.umask(0o177)

@@ -2,7 +2,7 @@
  * Reads the JSON body of a request. Checks size, depth and charset, and refuses rounded numbers.
  */
 import type { IncomingMessage } from 'node:http'
-import { isDeeper } from '../../lib/protocol/wire/depth.js'
+import { isDeeper } from '../../lib/protocol/wire/json-depth.js'
 import { requestBytesMax, requestDepthMax } from '../common/limits.js'
 import { roundedIn } from '../common/parse-number.js'
 import { Refusal } from './refusal.js'

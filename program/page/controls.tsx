@@ -3,7 +3,7 @@
  */
 import { useState } from 'preact/hooks'
 import type { JSX } from 'preact'
-import type { DemoView } from '../demo/shapes.js'
+import type { DemoView } from '../demo/state-types.js'
 import { post } from './api.js'
 import { Foreign } from './foreign.js'
 

@@ -2,9 +2,9 @@
  * Shows which peers hold the changes of a name, and why the others do not.
  */
 import type { JSX } from 'preact'
-import type { Explanation } from '../../lib/host/store/explanation.js'
+import type { Explanation } from '../../lib/host/store/explain-name.js'
 import { ownerOf } from '../../lib/protocol/signed/identity.js'
-import { groupPending } from '../common/pending.js'
+import { groupPending } from '../common/not-sent-groups.js'
 import { Foreign } from './foreign.js'
 import { usePolled } from './polled.js'
 

@@ -2,7 +2,7 @@
  * Shows the owners at a pub of groups, and what each uses of its quota.
  */
 import type { JSX } from 'preact'
-import type { OwnerRow, RoomsAnswer } from '../groups/shapes.js'
+import type { OwnerRow, RoomsAnswer } from '../groups/response-types.js'
 import { figure, size } from './follows.js'
 import { Whole } from './foreign.js'
 

@@ -5,7 +5,7 @@ import type { JSX } from 'preact'
 import type { Member } from '../../lib/node/mesh/members.js'
 import type { NodePeer } from '../../lib/node/node.js'
 import type { Obstacle } from '../../lib/protocol/sync/obstacle.js'
-import type { TailLine, View } from '../http/routes/view.js'
+import type { TailLine, View } from '../http/routes/page-snapshots.js'
 import { Foreign } from './foreign.js'
 import { clock, short } from './rates.js'
 

@@ -5,7 +5,7 @@ import { createContext } from 'preact'
 import { useEffect, useMemo, useState } from 'preact/hooks'
 import { ownerOf, type Identity } from '../../lib/protocol/signed/identity.js'
 import type { NamesOfFollows } from '../http/routes/follows.js'
-import type { View } from '../http/routes/view.js'
+import type { View } from '../http/routes/page-snapshots.js'
 import { get } from './api.js'
 
 export type People = { own: Identity; names: ReadonlyMap<string, string> }

@@ -4,7 +4,7 @@
 import type { JSX } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { rowsMax } from '../common/limits.js'
-import type { RoomRow, RoomsAnswer } from '../groups/shapes.js'
+import type { RoomRow, RoomsAnswer } from '../groups/response-types.js'
 import { figure, size } from './follows.js'
 import { plain, Whole } from './foreign.js'
 import { Owners } from './owners.js'

@@ -3,7 +3,7 @@
  *
  * `EventSource` cannot send a token, and does not reconnect after an error status.
  */
-import { eventParser } from '../common/event-parser.js'
+import { eventParser } from '../common/sse-parser.js'
 import { ask } from './api.js'
 
 const waitMs = 1_000

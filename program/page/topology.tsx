@@ -5,10 +5,10 @@ import { useContext, useEffect, useLayoutEffect, useMemo, useRef, useState } fro
 import type { JSX, SVGAttributes } from 'preact'
 import { ownerOf } from '../../lib/protocol/signed/identity.js'
 import { Foreign, plain } from './foreign.js'
-import { labelled, pointsOf, type Line, type LinkState, type Picture, type Point } from './model.js'
+import { labelled, pointsOf, type Line, type LinkState, type Picture, type Point } from './graph-layout.js'
 import { PeopleContext, shortened, type People } from './people.js'
 import { perSecond } from './rates.js'
-import { Travel } from './travel.js'
+import { ChangeAnimation } from './change-animation.js'
 
 const linePx = 18
 const personCharsMax = 10
@@ -32,12 +32,12 @@ export function Topology({ picture, onHost, onLine }: { picture: Picture } & Act
   const people = useContext(PeopleContext)
   const { area, radius, points, labels } = useLayout(picture, useWidth(frame), people)
   const layer = useRef<SVGGElement>(null)
-  const travel = useRef<Travel | null>(null)
+  const animation = useRef<ChangeAnimation | null>(null)
   useEffect(() => {
-    if (layer.current !== null) travel.current = new Travel(layer.current)
-    return () => travel.current?.stop()
+    if (layer.current !== null) animation.current = new ChangeAnimation(layer.current)
+    return () => animation.current?.stop()
   }, [])
-  useEffect(() => travel.current?.show(picture.lines, points, 250), [picture])
+  useEffect(() => animation.current?.show(picture.lines, points, 250), [picture])
   const isPressed = onHost !== undefined || onLine !== undefined
   return (
     <div class="topology" ref={frame}>

@@ -36,17 +36,22 @@ export const areas = {
   },
   // When a room is saved, and may close.
   rooms: {
-    sources: ['lib/rooms/loads/writes.ts', 'lib/rooms/port/', 'lib/rooms/wire/sync-wait.ts', 'lib/rooms/wire/last-writes.ts'],
+    sources: [
+      'lib/rooms/loads/writes.ts',
+      'lib/rooms/port/',
+      'lib/rooms/wire/sync-wait.ts',
+      'lib/rooms/wire/flush-before-close.ts'
+    ],
     tests: ['test/rooms/']
   },
   // Which writes are unsent, and what `leave` and `erase` remove.
   groups: {
     sources: [
       'lib/groups/strict-logout.ts',
-      'lib/groups/pub/receipts.ts',
+      'lib/groups/pub/ack-receipts.ts',
       'lib/groups/pub/sent-writes.ts',
-      'lib/groups/removal.ts',
-      'lib/groups/tabs/erasing.ts',
+      'lib/groups/group-removal.ts',
+      'lib/groups/tabs/finish-erase.ts',
       'lib/groups/tabs/own-journal.ts',
       'lib/groups/tabs/removal-lock.ts'
     ],
@@ -54,7 +59,7 @@ export const areas = {
   },
   records: { sources: ['lib/records/'], tests: ['test/records/'] },
   graph: {
-    sources: ['lib/signed/follow-graph.ts', 'lib/signed/graph-', 'lib/signed/reach.ts'],
+    sources: ['lib/signed/follow-graph.ts', 'lib/signed/graph-', 'lib/signed/follow-reach.ts'],
     tests: ['test/signed/graph/']
   }
 }

@@ -4,7 +4,7 @@
  */
 import fc from 'fast-check'
 import test from 'tape'
-import { Deadlines, type Due } from '../../lib/base/deadline-heap.js'
+import { DeadlineHeap, type Due } from '../../lib/base/deadline-heap.js'
 import { holds } from '../support/property.js'
 
 type Thing = Due & { name: number }
@@ -31,7 +31,7 @@ function steps(things: number): fc.Arbitrary<Step[]> {
 
 /** A heap, and a model of it: an array that is sorted after every step. */
 class Pair {
-  readonly heap = new Deadlines<Thing>()
+  readonly heap = new DeadlineHeap<Thing>()
   readonly list: Thing[] = []
   private readonly things: Thing[]
 
@@ -113,7 +113,7 @@ test('matches a sorted array after random steps, and yields each remaining entry
 })
 
 test('puts an entry at its new deadline when it is moved from any position', (t) => {
-  const heap = new Deadlines<Thing>()
+  const heap = new DeadlineHeap<Thing>()
   const things = Array.from({ length: 31 }, (_, i) => thing(i))
   for (const one of things) heap.set(one, 1_000 + one.name)
   const firsts = things.map((one) => {
@@ -128,7 +128,7 @@ test('puts an entry at its new deadline when it is moved from any position', (t)
 })
 
 test('ignores the removal of an absent entry, and accepts a removed entry again', (t) => {
-  const heap = new Deadlines<Thing>()
+  const heap = new DeadlineHeap<Thing>()
   const [one, other] = [thing(1), thing(2)]
   heap.remove(one)
   t.equal(heap.first, undefined)
@@ -148,7 +148,7 @@ test('orders entries with equal deadlines by a custom order when it has one', (t
     t,
     'by name here',
     fc.property(fc.array(fc.tuple(fc.nat(19), fc.nat(3)), { maxLength: 60 }), (sets) => {
-      const heap = new Deadlines<Thing>((a, b) => a.at < b.at || (a.at === b.at && a.name < b.name))
+      const heap = new DeadlineHeap<Thing>((a, b) => a.at < b.at || (a.at === b.at && a.name < b.name))
       const things = Array.from({ length: 20 }, (_, i) => thing(i))
       for (const [name, at] of sets) heap.set(things[name] as Thing, at)
       const left = things.filter(({ heapIndex }) => heapIndex >= 0).sort((a, b) => a.at - b.at || a.name - b.name)

@@ -3,11 +3,11 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import test from 'tape'
-import { Rounds } from '../../lib/client/server/rounds.js'
-import { Visits } from '../../lib/client/server/visits.js'
-import { Writes } from '../../lib/client/server/writes.js'
+import { SendRounds } from '../../lib/client/server/send-rounds.js'
+import { VisitDeduplication } from '../../lib/client/server/visit-deduplication.js'
+import { ClientWrites } from '../../lib/client/server/client-writes.js'
 import { WriteOutbox } from '../../lib/client/page/outbox.js'
-import { PendingIndex } from '../../lib/client/page/pending.js'
+import { PendingWriteIndex } from '../../lib/client/page/pending-writes.js'
 import { ServerClock } from '../../lib/client/page/server-clock.js'
 import { Transactions } from '../../lib/protocol/persistence/transactions.js'
 import { editStories } from './edit-stories.js'
@@ -26,28 +26,28 @@ function replace<Method>(
   return () => void Reflect.set(owner.prototype, name, real)
 }
 
-const [visits, outbox] = [Visits.prototype, WriteOutbox.prototype]
+const [visits, outbox] = [VisitDeduplication.prototype, WriteOutbox.prototype]
 const noRedo = (): () => void => replace(Transactions, 'record', Transactions.prototype.record, () => () => null)
 
 const bugs: [name: string, story: keyof typeof stories, plant: () => () => void][] = [
   [
     'numbers are not checked',
     'counts a write once when a tunnel swallows its answer',
-    () => replace(Visits, 'newWrites', visits['newWrites'], () => (_last, _first, writes) => writes)
+    () => replace(VisitDeduplication, 'newWrites', visits['newWrites'], () => (_last, _first, writes) => writes)
   ],
   [
     'there is no floor',
     'tells that a write is unsure when the server has forgotten its visit',
     () =>
-      replace(Visits, 'forget', visits['forget'], () =>
-        function(this: Visits, key) {
+      replace(VisitDeduplication, 'forget', visits['forget'], () =>
+        function(this: VisitDeduplication, key) {
           this['set'](key, null)
         })
   ],
   [
     'the visit of an open connection is forgotten',
     'remembers the visit of an open connection when the table is full',
-    () => replace(Visits, 'isKept', visits['isKept'], () => () => false)
+    () => replace(VisitDeduplication, 'isKept', visits['isKept'], () => () => false)
   ],
   [
     'a batch has table and values in two records',
@@ -62,7 +62,7 @@ const bugs: [name: string, story: keyof typeof stories, plant: () => () => void]
   [
     'clients are told before the journal has it',
     'keeps a write that it has confirmed when the server is killed at that moment',
-    () => replace(Rounds, 'afterJournal', Rounds.prototype['afterJournal'], () => (run) => run(null))
+    () => replace(SendRounds, 'afterJournal', SendRounds.prototype['afterJournal'], () => (run) => run(null))
   ],
   [
     'writes are sent anew to another server',
@@ -85,8 +85,8 @@ const bugs: [name: string, story: keyof typeof stories, plant: () => () => void]
   [
     'a write that another page has sent is added to the value of the server',
     'shows a write once when it takes over the write from a closed tab',
-    () => replace(PendingIndex, 'add', PendingIndex.prototype.add, (real) =>
-      function(this: PendingIndex, one) {
+    () => replace(PendingWriteIndex, 'add', PendingWriteIndex.prototype.add, (real) =>
+      function(this: PendingWriteIndex, one) {
         real.call(this, one, false)
       })
   ],
@@ -109,8 +109,8 @@ const bugs: [name: string, story: keyof typeof stories, plant: () => () => void]
   [
     'a deletion of a register is stamped on arrival',
     'keeps a write to a register that follows its deletion, when both were made offline',
-    () => replace(Writes, 'apply', Writes.prototype.apply, (real) =>
-      function(this: Writes, write) {
+    () => replace(ClientWrites, 'apply', ClientWrites.prototype.apply, (real) =>
+      function(this: ClientWrites, write) {
         if (Array.isArray(write) && write[0] === 'delete') this['store'].delete({ kind: write[3], name: write[1] })
         else real.call(this, write)
       })
@@ -118,8 +118,8 @@ const bugs: [name: string, story: keyof typeof stories, plant: () => () => void]
   [
     'a register is stamped on arrival',
     'lets a later value win when a register write of an offline page arrives after it',
-    () => replace(Writes, 'apply', Writes.prototype.apply, () =>
-      function(this: Writes, write) {
+    () => replace(ClientWrites, 'apply', ClientWrites.prototype.apply, () =>
+      function(this: ClientWrites, write) {
         if (Array.isArray(write)) this['store'].register(write[1]).write(write[3] ?? null)
       })
   ]

@@ -7,7 +7,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
-import { Host } from '../../program/host/endpoints.js'
+import { ServedNode } from '../../program/host/endpoints.js'
 import { scratchFolder } from '../support/scratch.js'
 import { createNode, ws } from '../../lib/entries/node.js'
 import { Authority, skip as unsigned } from '../support/certificates.js'
@@ -90,7 +90,7 @@ for (const proxy of proxies) {
   test(`hosts and pages replicate through ${command}, also after it reloads its configuration`, { skip }, async (t) => {
     const authority = new Authority()
     const { ca } = authority.of('site', { address: '127.0.0.1' })
-    const host = new Host(createNode({ host: 'web', mesh: true }))
+    const host = new ServedNode(createNode({ host: 'web', mesh: true }))
     t.teardown(() => host.close())
     await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: ['example.org'] } }, null)
     const port = await freePort()

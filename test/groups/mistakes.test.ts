@@ -5,15 +5,15 @@
 import { mock } from 'node:test'
 import test from 'tape'
 import { Pub } from '../../lib/admission/pub.js'
-import { Responder } from '../../lib/admission/responder.js'
-import { Rules } from '../../lib/admission/rules.js'
-import { Catalog, groupIn, type Contents } from '../../lib/groups/catalog.js'
+import { RequestResponder } from '../../lib/admission/request-responder.js'
+import { AdmissionRules } from '../../lib/admission/rules.js'
+import { GroupCatalog, groupIn, type Contents } from '../../lib/groups/catalog.js'
 import { moveTo, newGroup } from '../../lib/groups/group-row.js'
 import { Groups } from '../../lib/groups/groups.js'
 import { invitationOf, readLink } from '../../lib/groups/invitation.js'
-import { Moves } from '../../lib/groups/pub/moves.js'
+import { GroupMoves } from '../../lib/groups/pub/group-moves.js'
 import { PubLink } from '../../lib/groups/pub/pub-link.js'
-import { Removal } from '../../lib/groups/removal.js'
+import { GroupRemoval } from '../../lib/groups/group-removal.js'
 import { createSecret } from '../../lib/entries/private.js'
 import { SeqSet } from '../../lib/protocol/log/seq-set.js'
 import { Peer } from '../../lib/protocol/sync/peer.js'
@@ -43,7 +43,7 @@ const deadline = { timeoutMs: 30_000, outcome: 'nothing was changed' }
 const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]> = {
   'a logout skips a journal': [
     "sends a closed tab's write before a logout",
-    () => plant(Removal.prototype, (one) => one['collectAll'], async () => [])
+    () => plant(GroupRemoval.prototype, (one) => one['collectAll'], async () => [])
   ],
   'a strict logout believes an earlier answer': [
     'refuses a strict logout when the pub has just died, and the connection still seems open',
@@ -57,18 +57,19 @@ const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]>
   ],
   'a replay leaves out the rooms between the first and the last': [
     'lets a late member of a middle room follow the true link at an empty pub',
-    () => plant(Rules.prototype, (one) => one['replay'], (_, right, asker, first, __, last) => right(asker, first, [], last))
+    () =>
+      plant(AdmissionRules.prototype, (one) => one['replay'], (_, right, asker, first, __, last) => right(asker, first, [], last))
   ],
   'a logout forgets the secrets first': [
     "sends a frozen tab's write before a logout",
-    () => plant(Removal.prototype, (one) => one['erase'], async (self, right, options) => {
+    () => plant(GroupRemoval.prototype, (one) => one['erase'], async (self, right, options) => {
       await self['tab'].update((draft) => (draft.groups = []))
       await right(options)
     })
   ],
   'a move fetches nothing after the replacement': [
     'keeps a saved write that only the pub has when the group moves',
-    () => plant(Moves.prototype, (one) => one['fetch'], async () => true)
+    () => plant(GroupMoves.prototype, (one) => one['fetch'], async () => true)
   ],
   'the secret is stored after the admission': [
     'keeps the new secret when the answer is lost, and the next tab has no token',
@@ -99,7 +100,7 @@ const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]>
   ],
   'members rename their journals into a copy': [
     'copies values and expiries once, and leaves unsent writes in the old group when it is renewed',
-    () => plant(Catalog.prototype, (one) => one['update'], (_, right, change) => right((draft: Contents) => {
+    () => plant(GroupCatalog.prototype, (one) => one['update'], (_, right, change) => right((draft: Contents) => {
       const result = change(draft)
       const [old, fresh] = draft.groups
       if (old !== undefined && fresh?.isOwner === false) draft.groups = [{ ...fresh, former: [old.room] }]
@@ -112,43 +113,43 @@ const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]>
   ],
   'a pub goes on serving a replaced room': [
     'shuts a removed member out before the move is finished',
-    () => plant(Responder.prototype, (one) => one['allows'], (self, _, room) => {
+    () => plant(RequestResponder.prototype, (one) => one['allows'], (self, _, room) => {
       return self['context'].admissions.rules.ticketOf(room) !== undefined
     })
   ],
   'a replay leaves the first room open': [
     'brings a moved group to a new pub, where the removed member waits beside a late one',
-    () => plant(Rules.prototype, (one) => one['replay'], (self, right, asker, first, ...later) => {
+    () => plant(AdmissionRules.prototype, (one) => one['replay'], (self, right, asker, first, ...later) => {
       const change = right(asker, first, ...later)
       return change && { ...change, rooms: [...change.rooms ?? [], ...self.admit(asker, first)?.rooms ?? []] }
     })
   ],
   "a replay takes another owner's room": [
     'copies a group when the removed member has come first to an empty pub',
-    () => plant(Rules.prototype, (one) => one['replay'], (self, right, asker, first, ...later) => {
+    () => plant(AdmissionRules.prototype, (one) => one['replay'], (self, right, asker, first, ...later) => {
       return right(self.ledger.room(first.room)?.owner ?? asker, first, ...later)
     })
   ],
   'a pub replaces a room twice': [
     'lets one of two moves win when two devices of the owner move at once',
-    () => plant(Rules.prototype, (one) => one['isRetired'], () => false)
+    () => plant(AdmissionRules.prototype, (one) => one['isRetired'], () => false)
   ],
   "a pub confirms a link without comparing the group's id": [
     'refuses old, forged and unconfirmed links',
-    () => plant(Rules.prototype, (one) => one['stateOf'], (self, right, id, room, isStored) => {
+    () => plant(AdmissionRules.prototype, (one) => one['stateOf'], (self, right, id, room, isStored) => {
       return right(self.ledger.room(room)?.id ?? id, room, isStored)
     })
   ],
   'a pub releases the old room with the replacement': [
     'keeps a saved write that only the pub has when the group moves',
-    () => plant(Rules.prototype, (one) => one['replace'], (_, right, ...request) => {
+    () => plant(AdmissionRules.prototype, (one) => one['replace'], (_, right, ...request) => {
       const change = right(...request)
       return change && { ...change, rooms: change.rooms?.map((one) => (one.next === null ? one : { ...one, data: 'released' })) }
     })
   ],
   'a pub lets an uploaded renewal be repeated': [
     "doubles no count when a device's backup repeats a renewal",
-    () => plant(Rules.prototype, (one) => one['replace'], (_, right, asker, room, fresh, how) => {
+    () => plant(AdmissionRules.prototype, (one) => one['replace'], (_, right, asker, room, fresh, how) => {
       return right(asker, room, { ...fresh, isStored: false }, how)
     })
   ],

@@ -12,8 +12,8 @@ import { crc32 } from '../../lib/journal/file/crc.js'
 import type { DiskReader } from '../../lib/journal/file/disk.js'
 import type { FileJournal } from '../../lib/journal/file/file.js'
 import { openJournal } from '../../lib/entries/journal.js'
-import { scanFile } from '../../lib/journal/file/reading.js'
-import { Records, Scan } from '../../lib/journal/file/records.js'
+import { scanFile } from '../../lib/journal/file/read-records.js'
+import { Records, RecordScan } from '../../lib/journal/file/records.js'
 import { all, close, held, Place, write } from './places.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { holds } from '../support/property.js'
@@ -22,7 +22,7 @@ import { firstBoot, folder } from './journal-files.js'
 
 /** Returns the end offset of each record, and the live entries up to there. */
 function recordsOf(bytes: Uint8Array): { end: number; entries: Map<string, string> }[] {
-  const scan = new Scan(bytes)
+  const scan = new RecordScan(bytes)
   const entries = new Map<string, string>()
   const records: { end: number; entries: Map<string, string> }[] = []
   for (let mark = scan.next(); mark !== null; mark = scan.next()) {
@@ -110,7 +110,7 @@ test('reads a large file in pieces, including records that span two pieces', slo
   t.deepEqual(told, sizes.map((size, i) => [`key ${i}`, size >> 1]))
   t.ok(bytes.length > 6_000_000 && most < 2_600_000, `${most} bytes in one read, of ${bytes.length}`)
   const blank = { size: 5_000_000, read: (into: Uint8Array) => into.fill(0).length }
-  const scan = new Scan(blank)
+  const scan = new RecordScan(blank)
   t.deepEqual([scan.next(), scan.ending], [null, 'torn'], 'trailing zeros count as a torn record')
   t.end()
 })
@@ -181,7 +181,7 @@ test('keeps a damaged file as journal.damaged, and writes an intact file at the 
 test('yields only entries that were written when the file is mutated or random', async (t) => {
   const bytes = await sample()
   const ever = new Set<string>()
-  const scan = new Scan(bytes)
+  const scan = new RecordScan(bytes)
   for (let mark = scan.next(); mark !== null; mark = scan.next()) if (mark === 'p') ever.add(scan.text)
   const edit = fc.record({ at: fc.nat(bytes.length - 1), length: fc.nat(40), bytes: fc.uint8Array({ maxLength: 40 }) })
   holds(

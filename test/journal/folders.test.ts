@@ -4,7 +4,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { Snapshot } from '../../lib/journal/file/snapshot.js'
+import { ReadOnlySnapshot } from '../../lib/journal/file/read-only-snapshot.js'
 import { openJournal } from '../../lib/entries/journal.js'
 import { thrown } from '../support/thrown.js'
 import { folder } from './journal-files.js'
@@ -50,18 +50,18 @@ test('a snapshot reads only a closed journal, reports damage, and changes no fil
   all(journal)
   await write(journal, [['a', '1'], ['b', 'two']])
   await write(journal, [['a', null]])
-  t.equal(thrown(() => new Snapshot(path)), 'ERR_LOCKED')
+  t.equal(thrown(() => new ReadOnlySnapshot(path)), 'ERR_LOCKED')
   await close(journal)
 
   const [bytes, names] = [readFileSync(file), readdirSync(path)]
-  const whole = new Snapshot(path)
+  const whole = new ReadOnlySnapshot(path)
   t.deepEqual([held(whole), whole.damaged], [{ b: 'two' }, false])
   await write(whole, [['c', '3']])
   await close(whole)
   t.deepEqual([readFileSync(file), readdirSync(path)], [bytes, names])
 
   writeFileSync(file, bytes.toString('latin1').replace('two', 'TWO'), 'latin1')
-  const changed = new Snapshot(path)
+  const changed = new ReadOnlySnapshot(path)
   all(changed)
   t.ok(changed.damaged)
   await close(changed)

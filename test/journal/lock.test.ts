@@ -13,8 +13,8 @@ import test from 'tape'
 import { createStore, type Store } from '../../index.js'
 import { realTime } from '../../lib/base/time.js'
 import { check, openJournal } from '../../lib/entries/journal.js'
-import { Lock } from '../../lib/journal/file/lock.js'
-import { nameOwner } from '../../lib/journal/file/owner.js'
+import { FolderLock } from '../../lib/journal/file/lock.js'
+import { nameOwner } from '../../lib/journal/file/lock-owner.js'
 import { createNode } from '../../lib/entries/node.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { close, rejected, write } from './places.js'
@@ -48,9 +48,9 @@ function taken(
   path: string,
   meanwhile: (waitedMs: number) => void = () => {},
   waitMs = 0
-): { waitedMs: number; lock: Lock | null; code: string | null } {
-  const taking = Lock.take(path, waitMs)
-  let [waitedMs, lock]: [number, Lock | null] = [0, null]
+): { waitedMs: number; lock: FolderLock | null; code: string | null } {
+  const taking = FolderLock.take(path, waitMs)
+  let [waitedMs, lock]: [number, FolderLock | null] = [0, null]
   const code = thrown(() => {
     for (let step = taking.next();; step = taking.next()) {
       if (step.done === true) {
@@ -72,7 +72,7 @@ test('respects a foreign lock while it is renewed, and takes it over after twelv
   t.deepEqual([refused.code, refused.waitedMs], ['ERR_LOCKED', 3_000])
   t.equal(readFileSync(join(renewed, 'lock'), 'utf8'), foreign, 'it is left as it is')
   t.throws(() => {
-    for (const _ of Lock.take(renewed, 0)) writeFileSync(join(renewed, 'lock'), foreign)
+    for (const _ of FolderLock.take(renewed, 0)) writeFileSync(join(renewed, 'lock'), foreign)
   }, /ERR_LOCKED.*process 1 of web-2/)
 
   const recent = taken(locked(foreign, 5_000))

@@ -6,10 +6,10 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import test, { type Test } from 'tape'
-import { Client } from '../../program/common/host-client.js'
+import { HostClient } from '../../program/common/host-client.js'
 import { scratchFolder } from '../support/scratch.js'
-import { partsOf } from '../../program/commands/name-parts.js'
-import { exits, Failure, messageOf } from '../../program/common/failure.js'
+import { partsOf } from '../../program/commands/name-pages.js'
+import { exits, Failure, messageOf } from '../../program/common/exit-codes.js'
 import { listening, run } from '../support/built.js'
 import { ask, post, served } from '../support/requests.js'
 
@@ -280,7 +280,7 @@ test('hides a password or token of --url when the host is unreachable', async (t
 
 test('ends a stream cleanly when it is aborted before the first answer', async (t) => {
   const abort = new AbortController()
-  const client = await Client.find({ url: await answering(t, () => abort.abort()) })
+  const client = await HostClient.find({ url: await answering(t, () => abort.abort()) })
   for await (const event of client.events('/events', abort.signal)) t.fail(event.event)
   t.pass('nothing is thrown')
 })
@@ -289,7 +289,7 @@ test('fails a stream when its host hangs', async (t) => {
   const url = await answering(t, (response) => {
     response.writeHead(200, { 'content-type': 'text/event-stream' }).write('event: change\ndata: 1\n\n')
   })
-  const client = await Client.find({ url })
+  const client = await HostClient.find({ url })
   const told: unknown[] = []
   try {
     for await (const { data } of client.events('/events', new AbortController().signal, 100)) told.push(data)

@@ -4,10 +4,10 @@
 import { appendFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { Counting, type Host } from '../../program/count/counting.js'
+import { CountingRun, type Host } from '../../program/count/counting.js'
 import { scratchFolder } from '../support/scratch.js'
 import { inputOf, type LogPath } from '../../program/count/input.js'
-import { Notes } from '../../program/count/notes.js'
+import { InputNotes } from '../../program/count/input-notes.js'
 
 type Batch = { counts: [string, number][]; position: { after: unknown } }
 
@@ -63,10 +63,10 @@ class CountedLog implements Host {
     const note = (text: string): void => {
       this.notes.push(text)
     }
-    const plan = { prefix: 'n', by: this.by, format: 'auto' as const, notes: new Notes(note) }
+    const plan = { prefix: 'n', by: this.by, format: 'auto' as const, notes: new InputNotes(note) }
     const options = { plan, follow: false, evenSo: false, patienceMs: 0, pause: async () => {} }
     const place = await inputOf(this.path, { name: 'n', by: this.by }) as LogPath
-    await new Counting(this, { progress: () => {}, note }, options, new AbortController().signal).log(place)
+    await new CountingRun(this, { progress: () => {}, note }, options, new AbortController().signal).log(place)
     return Object.fromEntries([...this.counters].filter(([, value]) => value !== 0))
   }
 }

@@ -5,11 +5,11 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import test from 'tape'
-import { Counting, type Host } from '../../program/count/counting.js'
+import { CountingRun, type Host } from '../../program/count/counting.js'
 import { scratchFolder } from '../support/scratch.js'
 import { inputOf, type LogPath } from '../../program/count/input.js'
-import { Notes } from '../../program/count/notes.js'
-import { Failure } from '../../program/common/failure.js'
+import { InputNotes } from '../../program/count/input-notes.js'
+import { Failure } from '../../program/common/exit-codes.js'
 
 type Batch = { counts: [string, number][]; position: { after: unknown } | null }
 
@@ -47,19 +47,19 @@ class FullHost implements Host {
 }
 
 /** Polls a followed log twice, and calls `between` between the polls. */
-function countingInto(host: Host, follow: boolean, notes: string[], between = (): void => {}): Counting {
+function countingInto(host: Host, follow: boolean, notes: string[], between = (): void => {}): CountingRun {
   const ending = new AbortController()
   const note = (text: string): void => {
     notes.push(text)
   }
-  const plan = { prefix: 'n', by: null, format: 'text' as const, notes: new Notes(note) }
+  const plan = { prefix: 'n', by: null, format: 'text' as const, notes: new InputNotes(note) }
   let polls = 0
   const pause = async (): Promise<void> => {
     polls += 1
     if (polls === 1) between()
     else ending.abort()
   }
-  return new Counting(host, { progress: () => {}, note }, { plan, follow, evenSo: false, patienceMs: 0, pause }, ending.signal)
+  return new CountingRun(host, { progress: () => {}, note }, { plan, follow, evenSo: false, patienceMs: 0, pause }, ending.signal)
 }
 
 test('waits, warns once and counts each line of a pipe once when the disk is full', async (t) => {

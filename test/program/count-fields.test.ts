@@ -4,12 +4,12 @@
 import fc from 'fast-check'
 import test, { type Test } from 'tape'
 import { gzipSync } from 'node:zlib'
-import { parserOf, type Format } from '../../program/count/entries.js'
-import { accessField, isTruncated, pairField } from '../../program/count/field.js'
-import { Lines } from '../../program/count/lines.js'
-import { Notes } from '../../program/count/notes.js'
+import { parserOf, type Format } from '../../program/count/entry-parsers.js'
+import { accessField, isTruncated, pairField } from '../../program/count/extract-field.js'
+import { LineSplitter } from '../../program/count/line-splitter.js'
+import { InputNotes } from '../../program/count/input-notes.js'
 import { isAlike, isRotated } from '../../program/count/rotation.js'
-import { Rows } from '../../program/count/rows.js'
+import { CsvRows } from '../../program/count/csv-rows.js'
 import { textOf } from '../../program/count/unpack.js'
 import { holds } from '../support/property.js'
 
@@ -22,7 +22,7 @@ async function* inChunks(bytes: Buffer, size: number): AsyncGenerator<Buffer> {
 /** Counts a text by a field, reading it in chunks of `size` bytes. */
 async function counted(text: string | Buffer, by: string, format: Format = 'auto', size = 65_536): Promise<Counted> {
   const warnings: string[] = []
-  const notes = new Notes((note) => warnings.push(note))
+  const notes = new InputNotes((note) => warnings.push(note))
   const entries = parserOf({ prefix: 'n', by, format, notes })
   const counts = new Map<string, number>()
   const add = (name: string | null): void => {
@@ -365,12 +365,12 @@ test('reads plain and gzip data when they alternate, as in `cat app.log*`', asyn
 
 test('skips the hole of zeros when a program keeps its offset after a truncation', async (t) => {
   await counts(t, 'zeros at the front', Buffer.concat([Buffer.alloc(3 << 20), Buffer.from('{"a":1}\n{"a":1}\n')]), 'a', { 1: 2 })
-  const lines = new Lines(9)
+  const lines = new LineSplitter(9)
   t.deepEqual([...lines.take(Buffer.from('a\n\0\0')), ...lines.end()].map(({ text }) => String(text)), ['a'], 'zeros at the end')
 })
 
 test('yields no line when a log has only a byte-order mark', (t) => {
-  const lines = new Lines(9)
+  const lines = new LineSplitter(9)
   t.deepEqual([...lines.take(Buffer.from('\ufeff')), ...lines.end()], [])
   t.end()
 })
@@ -382,7 +382,7 @@ test('yields the same rows however the input is split into chunks', async (t) =>
     t,
     'rows of quoted cells',
     fc.property(rows, (table) => {
-      const reader = new Rows(',')
+      const reader = new CsvRows(',')
       const text = table.map((row) => row.map((one) => `"${one.replaceAll('"', '""')}"`).join(',')).join('\n')
       const found = text === ''
         ? []

@@ -4,9 +4,9 @@
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { Counting, type Host } from '../../program/count/counting.js'
+import { CountingRun, type Host } from '../../program/count/counting.js'
 import { inputOf, type LogPath } from '../../program/count/input.js'
-import { Notes } from '../../program/count/notes.js'
+import { InputNotes } from '../../program/count/input-notes.js'
 import { scratchFolder } from '../support/scratch.js'
 
 type Batch = { counts: [string, number][]; position: { name: string; after: unknown } }
@@ -44,10 +44,10 @@ class SharedLog {
     const note = (text: string): void => {
       if (text.includes('count twice')) this.warnedHosts.push(host)
     }
-    const plan = { prefix: 'n', by: null, format: 'text' as const, notes: new Notes(note) }
+    const plan = { prefix: 'n', by: null, format: 'text' as const, notes: new InputNotes(note) }
     const options = { plan, follow: false, evenSo: false, patienceMs: 0, pause: async () => {} }
     const input = await inputOf(this.path, { name: 'n', by: null }) as LogPath
-    await new Counting(client, { progress: () => {}, note }, options, new AbortController().signal).log(input)
+    await new CountingRun(client, { progress: () => {}, note }, options, new AbortController().signal).log(input)
   }
 
   private answer(host: string, path: string): unknown {

@@ -5,7 +5,7 @@ import { appendFileSync, chmodSync, readdirSync, rmSync, writeFileSync } from 'n
 import { join } from 'node:path'
 import test from 'tape'
 import { FileReader } from '../../program/count/file-reader.js'
-import { Notes } from '../../program/count/notes.js'
+import { InputNotes } from '../../program/count/input-notes.js'
 import type { FilePosition } from '../../program/count/position.js'
 import { TextFile } from '../../program/count/text-file.js'
 import { History } from './rotating-log.js'
@@ -197,7 +197,7 @@ test('counts a line that an older file gets during a scan', async (t) => {
   writeFileSync(path, 'a header\n')
   const source = await TextFile.open(path)
   appendFileSync(path, 'a late line\n')
-  const reader = await FileReader.atEnd(source, { prefix: 'n', by: null, format: 'text', notes: new Notes(() => {}) })
+  const reader = await FileReader.atEnd(source, { prefix: 'n', by: null, format: 'text', notes: new InputNotes(() => {}) })
   t.equal([...await reader.next() ?? []].length, 1)
   await reader.close()
   await history.close()
@@ -232,7 +232,7 @@ test('keeps following a log when an older file is compressed in an unsupported f
 test('continues with the new column when the log changed its #Fields line', async (t) => {
   const history = new History(1)
   const path = join(history.folder, 'u_ex.log')
-  const plan = { prefix: 'n', by: 'sc-status', format: 'auto' as const, notes: new Notes(() => {}) }
+  const plan = { prefix: 'n', by: 'sc-status', format: 'auto' as const, notes: new InputNotes(() => {}) }
   writeFileSync(path, '#Fields: time sc-status\n17:42:15 200\n#Fields: sc-status time\n')
   let position: FilePosition | null = null
   for (
@@ -255,7 +255,7 @@ test('continues with the new column when the log changed its #Fields line', asyn
 test('takes back the count of a partial last line when it turns out to be a header', async (t) => {
   const history = new History(1)
   const path = join(history.folder, 'a.csv')
-  const plan = { prefix: 'n', by: 'city', format: 'csv' as const, notes: new Notes(() => {}) }
+  const plan = { prefix: 'n', by: 'city', format: 'csv' as const, notes: new InputNotes(() => {}) }
   writeFileSync(path, 'id,city\n1,Bern\nid,ci')
   const tally = new Map<string, number>()
   let position: FilePosition | null = null

@@ -4,7 +4,7 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
-import { Client } from '../../program/common/host-client.js'
+import { HostClient } from '../../program/common/host-client.js'
 import { scratchFolder } from '../support/scratch.js'
 import { HostLog } from '../../program/host/log.js'
 import { reasonOf } from '../../program/common/link-failure.js'
@@ -125,7 +125,7 @@ test('logs when the journal cannot be compacted', async (t) => {
   // This stands where the new file is to be.
   mkdirSync(join(data, 'journal.new', 'x'), { recursive: true })
   const [, socket = ''] = await host.says(/its socket is (\S+)/)
-  const client = await Client.find({ socket })
+  const client = await HostClient.find({ socket })
   for (let i = 0; i < 60; i += 1) await client.post('/counters/n', { increment: 1 })
   t.match((await host.says(/the journal in .* cannot be compacted, and grows: .*/))[0], /journal\.new/)
   host.signal('SIGTERM')

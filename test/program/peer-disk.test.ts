@@ -4,14 +4,14 @@
 import test from 'tape'
 import { routesOf } from '../../program/http/routes/all.js'
 import { HttpServer } from '../../program/http/server.js'
-import { Watch } from '../../program/http/state/host-state.js'
+import { HostStateWatch } from '../../program/http/state/host-state.js'
 import { nodeOf, until } from '../support/nodes.js'
 import { read } from '../support/requests.js'
 import { FakePeer } from '../support/stores.js'
 
 test('tells of the full disk of a peer until it is in sync, also when a duplicate link ends', async (t) => {
   const node = nodeOf(t, 'beside', { expect: ['tight'] })
-  const server = new HttpServer({ routes: routesOf(new Watch(node)), writer: false, guard: null })
+  const server = new HttpServer({ routes: routesOf(new HostStateWatch(node)), writer: false, guard: null })
   t.teardown(() => server.close())
   const port = await server.listen('127.0.0.1', 0)
   const causes = async (): Promise<unknown[]> =>

@@ -4,7 +4,7 @@
 import { rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { Host } from '../../program/host/endpoints.js'
+import { ServedNode } from '../../program/host/endpoints.js'
 import { createNode } from '../../lib/entries/node.js'
 import { run } from '../support/built.js'
 import { ask, post, raw, read, served, type Asked } from '../support/requests.js'
@@ -85,7 +85,7 @@ test('a host whose disk is full is alive and not ready, until there is room', as
 
 test('a host whose store is closed is neither alive nor ready nor healthy', async (t) => {
   const node = createNode({ host: 'closed', mesh: true })
-  const host = new Host(node)
+  const host = new ServedNode(node)
   t.teardown(() => host.close())
   await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: [] } }, null)
   const port = Number(new URL(host.url ?? '').port)

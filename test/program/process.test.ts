@@ -7,7 +7,7 @@ import { appendFileSync, existsSync, readdirSync, readFileSync, renameSync, writ
 import { connect, createServer, Server, type AddressInfo, type Socket } from 'node:net'
 import { join, relative } from 'node:path'
 import test from 'tape'
-import { Host } from '../../program/host/endpoints.js'
+import { ServedNode } from '../../program/host/endpoints.js'
 import { scratchFolder } from '../support/scratch.js'
 import { createNode } from '../../lib/node/create.js'
 import { budget } from '../../lib/entries/kinds.js'
@@ -271,7 +271,7 @@ test('listens for accept errors on every server, because Node would end the proc
     return Reflect.apply(listen, this, args) as Server
   }
   const node = createNode({ host: 'alpha', mesh: true, listen: 'tcp://127.0.0.1:0' })
-  const alpha = new Host(node)
+  const alpha = new ServedNode(node)
   await alpha.open(
     { socket: [join(scratchFolder(), 'socket')], http: { address: '127.0.0.1', port: 0, write: false, names: [] } },
     null
@@ -354,7 +354,7 @@ test('distinguishes a write that the full disk lacks from a refused write', asyn
 
 test('reports a write as applied and a refused spend as not spent when the journal fails', async (t) => {
   const node = createNode({ host: 'alpha', mesh: true, kinds: [budget] })
-  const alpha = new Host(node, true)
+  const alpha = new ServedNode(node, true)
   await alpha.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: [] } }, null)
   node.store.settled = () => Promise.reject(new Error('the disk is full'))
   const post = async (path: string, body: unknown): Promise<unknown[]> => {

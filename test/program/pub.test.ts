@@ -11,7 +11,7 @@ import { table } from '../../program/http/api/table.js'
 import type { FollowsAnswer } from '../../program/http/routes/follows.js'
 import { readFollows } from '../../program/host/follow-file.js'
 import { readIdentity } from '../../program/host/identity-file.js'
-import { Pub } from '../../program/host/pub.js'
+import { SignedPub } from '../../program/host/signed-pub.js'
 import { ann, bob, eve, net, type Person } from '../signed/hosts.js'
 import { freePort } from '../support/loopback.js'
 import { listening, run, says } from '../support/built.js'
@@ -132,9 +132,9 @@ test('names the fault of a wrong identity or follow file, and shows no secret', 
 test('keeps its follows while the follow file is half written, wrong or too long', async (t) => {
   const file = filesIn()
   const identityFile = file('secret', JSON.stringify(await createKeys()))
-  const pub = await Pub.open(
+  const pub = await SignedPub.open(
     { net, identityFile, followFile: file('follows', ann.id), limit: ['followsMax=2'] }
-  ) as Pub
+  ) as SignedPub
   const renewed = (content: string): unknown => (file('follows', content), pub.renew(), pub.renew())
   file('follows', bob.id)
   t.equal(pub.renew(), null, 'a file that has just changed is not read')
@@ -290,5 +290,5 @@ test('names the missing flag of a signed host', async (t) => {
     [{ identityFile: 'a' }, /needs --net/],
     [{ identityFile: 'a', net }, /needs --follow-file/]
   ]
-  for (const [flags, fault] of cases) t.match(String(await Pub.open(flags).catch(String)), fault)
+  for (const [flags, fault] of cases) t.match(String(await SignedPub.open(flags).catch(String)), fault)
 })

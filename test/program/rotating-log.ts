@@ -21,10 +21,10 @@ import type { IncomingMessage } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { Counting, type Host } from '../../program/count/counting.js'
+import { CountingRun, type Host } from '../../program/count/counting.js'
 import { inputOf, type LogPath } from '../../program/count/input.js'
-import { Notes } from '../../program/count/notes.js'
-import { Failure } from '../../program/common/failure.js'
+import { InputNotes } from '../../program/count/input-notes.js'
+import { Failure } from '../../program/common/exit-codes.js'
 import { batchRoute } from '../../program/http/routes/batch.js'
 import { Refusal } from '../../program/http/answer.js'
 import { Chance } from '../../lib/sim/chance.js'
@@ -348,7 +348,7 @@ export class History {
       const [, name] = /^(\S+) (?:is named like an older file|starts like a counted file)/.exec(text) ?? []
       if (name !== undefined) this.lose(join(this.folder, name))
     }
-    const notes = new Notes(note)
+    const notes = new InputNotes(note)
     const plan = { prefix: 'n', by: '3', format: 'text' as const, notes }
     const input = await inputOf(this.log, { name: 'n', by: '3' }) as LogPath
     const screen = { progress: () => {}, note }
@@ -359,7 +359,7 @@ export class History {
       if (happens === undefined) ending.abort()
       else happens()
     }
-    const counting = new Counting(this.host(canCrash), screen, {
+    const counting = new CountingRun(this.host(canCrash), screen, {
       plan,
       follow: between.length > 0,
       evenSo: false,

@@ -5,10 +5,10 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { Client } from '../../program/common/host-client.js'
+import { HostClient } from '../../program/common/host-client.js'
 import { scratchFolder } from '../support/scratch.js'
 import { checkEnvironment } from '../../program/common/environment.js'
-import { messageOf } from '../../program/common/failure.js'
+import { messageOf } from '../../program/common/exit-codes.js'
 import { limitsOf } from '../../program/common/flags.js'
 import { programOf } from '../../program/program.js'
 import { env, hosted, run, says } from '../support/built.js'
@@ -214,7 +214,7 @@ test('a key, journal or address that a shell variable left empty is refused, and
 
 test('refuses an empty flag for the host immediately, and ignores an empty variable', async (t) => {
   for (const flag of ['host', 'socket', 'url']) {
-    await Client.find({ [flag]: '' }).then(
+    await HostClient.find({ [flag]: '' }).then(
       () => t.fail(`--${flag} is taken`),
       (error: unknown) => t.equal(messageOf(error), `--${flag} is empty: give it a value, or leave it out.`)
     )

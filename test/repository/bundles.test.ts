@@ -11,18 +11,18 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 /** The files of each feature. */
 const features = {
   rooms: /^lib\/rooms\//,
-  handover: /^lib\/(journal\/tabs\/(handover|tab)|rooms\/page\/take)\.ts/,
-  packs: /^lib\/journal\/tabs\/pack/,
+  handover: /^lib\/(journal\/tabs\/(lock-handover|tab-activity)|rooms\/page\/start-takeover)\.ts/,
+  packs: /^lib\/journal\/tabs\/(packed-journal|entry-packs)/,
   kept: /^lib\/node\/browser\/kept\//,
-  takeover: /^lib\/rooms\/page\/tab-/,
+  takeover: /^lib\/rooms\/page\/takeover-/,
   encryption: /^lib\/private\//,
   groups: /^lib\/groups\//,
   admission: /^lib\/admission\//,
   pub: /^lib\/admission\/(?!(messages|requests|token)\.ts)/,
   postgres: /^lib\/postgres\//,
   records: /^lib\/records\//,
-  signed: /^lib\/(signed\/|protocol\/signed\/summaries)/,
-  graph: /^lib\/signed\/(follow-graph|graph-|reach)/,
+  signed: /^lib\/(signed\/|protocol\/signed\/list-summaries)/,
+  graph: /^lib\/signed\/(follow-graph|graph-|follow-reach)/,
   server: /^lib\/(client\/server|rooms\/clients|journal\/file)\//
 }
 

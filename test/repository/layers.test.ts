@@ -86,7 +86,7 @@ test('reports an import between two modules of one layer', (t) => {
 test('lets the club import only entries, and nothing import the club', (t) => {
   const from = (path: string) => ({ 'lib/club/page/club.ts': `import '../../${path}.js'`, [`lib/${path}.ts`]: 'export {}' })
   each(t, [], { 'an entry': from('entries/signed') })
-  each(t, ['port'], { 'an inner file': from('signed/reach') })
+  each(t, ['port'], { 'an inner file': from('signed/follow-reach') })
   each(t, ['up'], { 'a node': { 'lib/node/node.ts': "import '../club/page/club.js'", 'lib/club/page/club.ts': 'export {}' } })
   t.end()
 })

@@ -16,7 +16,7 @@ import {
   type RoomsConnection,
   type RoomsOptions
 } from '../../lib/entries/rooms.js'
-import { processNetwork } from '../../lib/rooms/process-network.js'
+import { processNetwork } from '../../lib/rooms/nodejs-network.js'
 import { startRooms } from '../../lib/rooms/start.js'
 import { Authority, skip as noOpenssl } from '../support/certificates.js'
 import { Clock } from '../support/clock.js'

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Frame } from '../../index.js'
-import { summaryAuthorsMin } from '../../lib/protocol/signed/summaries.js'
+import { summaryAuthorsMin } from '../../lib/protocol/signed/list-summaries.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
 import { count, tapped } from './follow-stories.js'

@@ -4,7 +4,7 @@
 import { deepEqual, equal } from 'node:assert'
 import type { Frame, Source } from '../../index.js'
 import { limits } from '../../lib/base/limits.js'
-import { summaryAuthorsMin } from '../../lib/protocol/signed/summaries.js'
+import { summaryAuthorsMin } from '../../lib/protocol/signed/list-summaries.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'
 import { count, crowdOf } from './follow-stories.js'

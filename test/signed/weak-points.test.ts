@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Cryptography } from '../../lib/protocol/signed/cryptography.js'
-import { isWeak } from '../../lib/protocol/signed/weak-points.js'
+import { isWeak } from '../../lib/protocol/signed/weak-curve-points.js'
 import { isIdentity, type Identity } from '../../lib/entries/signed.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'

@@ -3,7 +3,7 @@
  *
  * Simulated sessions send millions of frames. To write and parse each one took a fifth of the time of a history.
  */
-import { withoutRequest } from '../../lib/protocol/wire/ascii.js'
+import { withoutRequest } from '../../lib/protocol/wire/ascii-escape.js'
 
 /** What a frame is once it was sent, and how many UTF-16 units its JSON has. */
 export type Sent = { frame: unknown; length: number }

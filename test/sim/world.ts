@@ -10,7 +10,7 @@
  *
  * The simulator of users, `Network` in lib/sim, has the same clock and chance. It runs whole stores, whose links carry bytes.
  */
-import { withoutRequest } from '../../lib/protocol/wire/ascii.js'
+import { withoutRequest } from '../../lib/protocol/wire/ascii-escape.js'
 import { Session, type SessionOptions } from '../../lib/protocol/sync/session.js'
 import { Chance } from '../../lib/sim/chance.js'
 import { VirtualClock } from '../../lib/sim/clock.js'

@@ -8,7 +8,7 @@ import { setTimeout as wait } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { isDeepStrictEqual } from 'node:util'
 import type { Test } from 'tape'
-import { Client } from '../../program/common/host-client.js'
+import { HostClient } from '../../program/common/host-client.js'
 import { deadlineMs } from './deadline.js'
 import { Program } from './program.js'
 import { scratchFolder } from './scratch.js'
@@ -98,7 +98,7 @@ export async function says(t: Test, args: string[], input = ''): Promise<string>
 
 /** Waits until a host has a value. Polls its socket, which is faster than running commands. */
 export async function holds(t: Test, host: string, path: string, value: unknown): Promise<void> {
-  const client = await Client.find({ socket: join(runtime, 'pull-gossip', `${host}.sock`) })
+  const client = await HostClient.find({ socket: join(runtime, 'pull-gossip', `${host}.sock`) })
   let last: unknown
   for (const endAt = Date.now() + deadlineMs; Date.now() < endAt;) {
     // A restarting host does not answer yet.

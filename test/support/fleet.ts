@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import type { Test } from 'tape'
-import { Client } from '../../program/common/host-client.js'
+import { HostClient } from '../../program/common/host-client.js'
 import type { Chance } from '../../lib/sim/chance.js'
 import { freePort } from './loopback.js'
 import { lacks, Process, until } from './processes.js'
@@ -34,7 +34,7 @@ export class Replica {
   /** What it wrote in the lives that are over. */
   log = ''
   private process: Process | null = null
-  private client: Client | null = null
+  private client: HostClient | null = null
 
   constructor(
     private readonly t: Test,
@@ -48,7 +48,7 @@ export class Replica {
     const started = new Process(this.t, this.command, this.env)
     this.process = started
     const { PULL_GOSSIP_SOCKET: socket, PULL_GOSSIP_HTTP: port = '' } = this.env
-    this.client = await Client.find(socket === undefined ? { url: `http://127.0.0.1:${port}` } : { socket })
+    this.client = await HostClient.find(socket === undefined ? { url: `http://127.0.0.1:${port}` } : { socket })
     await until(`${this.name} is ready`, async () => {
       if (started.result !== null) throw new Error(`${this.name} ended: ${started.text}`)
       // The released version has no /ready.

@@ -28,8 +28,8 @@ import type { RoomsStream } from '../../rooms/wire/rooms-stream.js'
 import type { Connection } from '../../transport/connection.js'
 import { ended } from './connection.js'
 import type { CarryOptions, PeerRoomRule } from './options.js'
-import type { Caller, Frames, Rpc } from './peer.js'
-import { windowed } from './window.js'
+import type { Caller, Frames, Rpc } from './peer-types.js'
+import { windowed } from './flow-control-window.js'
 
 /** `silenceMs` is the silence after which secret-stack closes a connection. */
 export type Surroundings = { name: string; net: string; silenceMs: number }
@@ -100,14 +100,14 @@ export class CarriedRooms {
   #begin(rpc: Rpc): void {
     this.#connections.get(rpc)?.()
     if (!this.#carried?.options.want) return
-    const calls = new Calls(this.#carried.rooms, rpc, ruleFor(rpc.id, this.#carried.options.want), this.surroundings)
+    const calls = new RoomsStreamCalls(this.#carried.rooms, rpc, ruleFor(rpc.id, this.#carried.options.want), this.surroundings)
     this.#connections.set(rpc, () => calls.stop())
     calls.call()
   }
 }
 
 /** Keeps one stream open on a connection, for the rooms that this end wants. */
-class Calls {
+class RoomsStreamCalls {
   readonly #backoff: Backoff
   /** Cancels the next call, or the next ping. */
   #cancel: () => void = ignore

@@ -2,7 +2,7 @@
  * Tracks the connections of a peer, and makes its store expect those whose session is broken.
  */
 import { Connection, ended, type Host } from './connection.js'
-import type { Caller, Frames, Rpc } from './peer.js'
+import type { Caller, Frames, Rpc } from './peer-types.js'
 
 /** It is no `Error`, because muxrpc would send the stack to the peer. */
 const noStore = { name: 'Error', message: 'the store is closed' }

@@ -11,7 +11,7 @@ import { ForeignJournalError } from '../../protocol/signed/seal-journal.js'
 import { publicKeyOf } from '../../signed/keys.js'
 import type { Signed } from '../../signed/signed.js'
 import type { PluginOptions } from './options.js'
-import type { Config } from './peer.js'
+import type { Config } from './peer-types.js'
 
 type Options = Omit<PluginOptions, 'name' | 'delayMs' | 'follow' | 'device'>
 

@@ -9,10 +9,10 @@ import type { Signed } from '../../signed/signed.js'
 import { refuseGroup } from '../../host/core/group-part.js'
 import type { Rooms } from '../../rooms/rooms.js'
 import { CarriedRooms } from './carried-rooms.js'
-import { Instance } from './instance.js'
+import { PluginInstance } from './plugin-instance.js'
 import { silenceMsOf } from './open-store.js'
 import type { CarryOptions, PluginOptions } from './options.js'
-import type { Caller, Config, Frames, Peer } from './peer.js'
+import type { Caller, Config, Frames, Peer } from './peer-types.js'
 
 /** What the plugin adds to a peer, as `peer.pullGossip`. */
 export type PluginApi = {
@@ -79,12 +79,12 @@ export function gossip(options: PluginOptions): Plugin {
     init(peer, all: Config) {
       const config = all.global ?? all
       const carried = new CarriedRooms({ name, net: given.net, silenceMs: silenceMsOf(config) })
-      return attach(peer as Peer, new Instance(peer as Peer, config, given), carried)
+      return attach(peer as Peer, new PluginInstance(peer as Peer, config, given), carried)
     }
   }
 }
 
-function attach(peer: Peer, instance: Instance, carried: CarriedRooms): PluginApi {
+function attach(peer: Peer, instance: PluginInstance, carried: CarriedRooms): PluginApi {
   const { opening, connections } = instance
   let isAsked = false
   void opening.catch((error: unknown) => {

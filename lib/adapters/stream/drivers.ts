@@ -2,7 +2,7 @@
  * Drives each kind of carrier for the bridge. The types name only what is used.
  */
 import { ignore, type Abort } from '../../base/pull.js'
-import type { Driver, Events } from './bridge.js'
+import type { Driver, Events } from './pull-stream-bridge.js'
 
 type Target = { addEventListener(type: string, listener: (event: { data?: unknown; error?: unknown }) => void): void }
 type Result = { done?: boolean | undefined; value?: unknown }
@@ -13,7 +13,7 @@ function report({ done, value }: Result, events: Events): void {
 }
 
 /** Lets one caller wait until a condition holds. `wake` makes it look again. */
-export class Signal {
+export class ConditionSignal {
   wake = ignore
 
   async until(isMet: () => boolean): Promise<void> {
@@ -52,7 +52,7 @@ type Iterables = {
 /** Drives a duplex of it-pipe, which is also the stream of libp2p 2. */
 export function iterables(duplex: Iterables, events: Events): Driver {
   const input = duplex.source[Symbol.asyncIterator]()
-  const [offered, taken] = [new Signal(), new Signal()]
+  const [offered, taken] = [new ConditionSignal(), new ConditionSignal()]
   let offer: Uint8Array | null = null
   let ended: Abort = null
   async function* output(): AsyncGenerator<Uint8Array> {
@@ -116,7 +116,7 @@ const windowBytesMax = 16 << 20
  * Drives a stream of libp2p 3. Its async iterator is not used, because that queues without a bound.
  */
 export function libp2p(stream: Libp2pStream, events: Events): Driver {
-  const drained = new Signal()
+  const drained = new ConditionSignal()
   // The stream reports its end while it still holds data, and may have ended before this call.
   const checkEnd = (): void => {
     if (stream.status === 'aborted' || stream.status === 'reset') return events.fail(new Error(`the stream was ${stream.status}`))
@@ -162,7 +162,7 @@ const pollMs = 20
 
 /** Drives an `RTCDataChannel`. It has no half close, and its input cannot be paused. */
 export function dataChannel(channel: DataChannel, events: Events): Driver {
-  const writable = new Signal()
+  const writable = new ConditionSignal()
   const canSend = (): boolean => channel.readyState === 'open' && channel.bufferedAmount <= bufferedBytesMax
   channel.binaryType = 'arraybuffer'
   channel.bufferedAmountLowThreshold = bufferedBytesMax / 2
@@ -205,7 +205,7 @@ const queuedMax = 4
  * cannot be paused.
  */
 export function engineSocket(socket: EngineSocket, events: Events): Driver {
-  const drained = new Signal()
+  const drained = new ConditionSignal()
   const canSend = (): boolean => socket.writeBuffer.length < queuedMax
   socket.on('drain', () => drained.wake())
   socket.on('message', (data) => events.put(data))

@@ -16,12 +16,12 @@
  * then opens the channel, and `pair` tells the first.
  */
 import { misuse, shown } from '../../base/errors.js'
-import { noChannel } from '../../base/failures.js'
+import { noChannel } from '../../base/connection-failures.js'
 import { encoder } from '../../base/json.js'
 import { broken } from '../../transport/connection.js'
-import { Signal } from './drivers.js'
-import { Line, type Wire } from './line.js'
-import { has } from './shapes.js'
+import { ConditionSignal } from './drivers.js'
+import { ReusableLine, type Wire } from './reusable-line.js'
+import { has } from './duck-typing.js'
 
 type Topic = { protocol: string; id: Uint8Array }
 type Message = { send(bytes: Uint8Array): boolean }
@@ -43,7 +43,7 @@ export const muxBytesMax = 1 << 16
 const empty = /* @__PURE__ */ new Uint8Array(0)
 
 /** The lines of each Protomux, by the names of their channels. */
-const linesByMux = /* @__PURE__ */ new WeakMap<Mux, Map<string, Line>>()
+const linesByMux = /* @__PURE__ */ new WeakMap<Mux, Map<string, ReusableLine>>()
 
 /** Returns the carrier if it is a Protomux, or else the Protomux that reads it, or null. */
 export function muxOf(carrier: Record<string, unknown>): Mux | null {
@@ -55,7 +55,7 @@ export function muxOf(carrier: Record<string, unknown>): Mux | null {
  *
  * @throws GossipError `ERR_OPTION` if the channel is in use.
  */
-export function prepareChannel(mux: Mux, name: string): () => Line {
+export function prepareChannel(mux: Mux, name: string): () => ReusableLine {
   if (linesByMux.get(mux)?.get(name)?.isKept === true) {
     throw misuse(
       `the channel ${shown(name)} of this Protomux is in use: give each store its own option channel, the same at both ends`
@@ -65,14 +65,14 @@ export function prepareChannel(mux: Mux, name: string): () => Line {
     const lines = linesOf(mux)
     // A line that was released may still wait for a credit.
     lines.get(name)?.close()
-    const line = new Line((own) => new ChannelWire(mux, name, own, () => lines.delete(name)))
+    const line = new ReusableLine((own) => new ChannelWire(mux, name, own, () => lines.delete(name)))
     lines.set(name, line)
     return line
   }
 }
 
-function linesOf(mux: Mux): Map<string, Line> {
-  const lines = linesByMux.get(mux) ?? new Map<string, Line>()
+function linesOf(mux: Mux): Map<string, ReusableLine> {
+  const lines = linesByMux.get(mux) ?? new Map<string, ReusableLine>()
   if (!linesByMux.has(mux)) mux.stream.on('close', () => lines.forEach((line) => line.close(new Error('the socket was closed'))))
   linesByMux.set(mux, lines)
   return lines
@@ -82,7 +82,7 @@ class ChannelWire implements Wire {
   readonly isShared = true
   readonly canVanish = false
   readonly #topic: Topic
-  readonly #writable = new Signal()
+  readonly #writable = new ConditionSignal()
   #channel: Channel | null = null
   /** The bytes that were sent, and those that were received, without a credit for them. */
   #sentBytes = 0
@@ -93,7 +93,7 @@ class ChannelWire implements Wire {
   constructor(
     private readonly mux: Mux,
     private readonly name: string,
-    private readonly line: Line,
+    private readonly line: ReusableLine,
     private readonly onClose: () => void
   ) {
     this.#topic = { protocol, id: encoder.encode(name) }

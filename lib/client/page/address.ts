@@ -1,9 +1,9 @@
 /**
  * Reads the option `connect` of a client.
  */
-import { withoutUserAndQuery } from '../../base/address.js'
+import { withoutUserAndQuery } from '../../base/redact-address.js'
 import { wrongOption } from '../../base/errors.js'
-import type { Scope } from './scope.js'
+import type { Scope } from './globals.js'
 
 /** An address, or a function that returns the address for each dial. */
 export type Connect = string | (() => string | PromiseLike<string>)

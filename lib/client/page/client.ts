@@ -2,25 +2,25 @@
  * Implements the public API of a client: its options, handles, events and waits.
  */
 import { Emitter, type Events } from '../../base/emitter.js'
-import { EventNames } from '../../base/event-names.js'
+import { EventNameCheck } from '../../base/event-name-check.js'
 import { GossipError, misuse, wrongOption } from '../../base/errors.js'
 import { isObject, type Json } from '../../base/json.js'
 import { checkKeys } from '../../base/check-keys.js'
-import { withoutUndefined } from '../../base/plain.js'
+import { withoutUndefined } from '../../base/plain-data.js'
 import { selectionOf, type Query, type QueryByName } from '../../base/query.js'
 import type { IfTyped, IfUntyped, NameIn, NameUnder, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
 import type { Time } from '../../base/time.js'
 import { durationAdvice } from '../../base/typos.js'
 import { warn } from '../../base/warn.js'
 import type { Backoff, ServerLink } from './server-link.js'
-import type { Write } from './pending.js'
+import type { Write } from './pending-writes.js'
 import { isPath, urlOf, type Connect } from './address.js'
-import { checkName } from './checks.js'
+import { checkName } from './argument-checks.js'
 import { cursorBytesMax, lastMax, topicBytesMax, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
-import { List, LiveQuery } from './lists.js'
+import { List, LiveQuery } from './list-handles.js'
 import { Replicator } from './replicator.js'
-import type { ClientSocketClass, Scope } from './scope.js'
-import { copyOf, Counter, depthMax, Elements, Register, Value } from './values.js'
+import type { ClientSocketClass, Scope } from './globals.js'
+import { copyOf, Counter, depthMax, Elements, Register, Value } from './value-handles.js'
 
 /** The options of `createClient`. */
 export type ClientOptions = {
@@ -84,7 +84,7 @@ export type ClientEvents = Events & {
   backoff: [address: string, wait: Backoff]
 }
 
-const clientEvents = /* @__PURE__ */ new EventNames<ClientEvents>(
+const clientEvents = /* @__PURE__ */ new EventNameCheck<ClientEvents>(
   'a client',
   { coherent: true, incoherent: true, refused: true, unsure: true, backoff: true, error: true },
   'To follow a value, use subscribe() of its handle.'

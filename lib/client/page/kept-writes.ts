@@ -5,8 +5,8 @@
  * left by a closed page. The page that gets this lock adopts the writes.
  */
 import type { Time } from '../../base/time.js'
-import { isEdit, type Pending, type Write } from './pending.js'
-import { uniqueName, type Db, type DbStore, type Scope } from './scope.js'
+import { isEdit, type Pending, type Write } from './pending-writes.js'
+import { uniqueName, type Db, type DbStore, type Scope } from './globals.js'
 
 const storeName = 'writes'
 

@@ -5,8 +5,8 @@
  * may still write. So the client works on after `pagehide`. It must only stop before the page enters
  * the back/forward cache. Chromium says that by `freeze`, after all those listeners.
  */
-import { listen } from '../../base/wake.js'
-import type { Scope } from './scope.js'
+import { listen } from '../../base/wake-from-sleep.js'
+import type { Scope } from './globals.js'
 
 export interface LifeCycleEvents {
   /** The page is being left. No timer or callback may run any more. */

@@ -17,7 +17,7 @@ import {
   type Hello,
   type WireWrite
 } from '../../protocol/wire/client-messages.js'
-import { byAge, isEdit, PendingIndex, type Pending, type Write } from './pending.js'
+import { byAge, isEdit, PendingWriteIndex, type Pending, type Write } from './pending-writes.js'
 import type { ServerClock } from './server-clock.js'
 
 type Sent = Pending & Required<Pick<Pending, 'sent'>>
@@ -38,7 +38,7 @@ type Visit = {
 const batchLength = 16_000
 
 export class WriteOutbox {
-  readonly index = new PendingIndex()
+  readonly index = new PendingWriteIndex()
   /** The number of calls of `add`. */
   added = 0
   /** Rises with each change that `keep` must store. */

@@ -7,17 +7,17 @@ import type { Json } from '../../base/json.js'
 import type { Time } from '../../base/time.js'
 import type { Answer, Hello } from '../../protocol/wire/client-messages.js'
 import type { Connect } from './address.js'
-import { fullError } from './checks.js'
-import { OutboxStorage } from './keep.js'
+import { fullError } from './argument-checks.js'
+import { OutboxStorage } from './outbox-storage.js'
 import { followLifeCycle } from './life-cycle.js'
 import { isTooNew, WriteOutbox } from './outbox.js'
-import { writesOf, type Pending, type PendingIndex, type Write } from './pending.js'
-import { Announcements } from './announcements.js'
-import { uniqueName, type ClientSocketClass, type Scope } from './scope.js'
+import { writesOf, type Pending, type PendingWriteIndex, type Write } from './pending-writes.js'
+import { PresenceAnnouncements } from './presence-announcements.js'
+import { uniqueName, type ClientSocketClass, type Scope } from './globals.js'
 import { ServerClock } from './server-clock.js'
 import { ServerLink, type Backoff } from './server-link.js'
 import { Subscriptions } from './subscriptions.js'
-import type { Value, ValueContext } from './values.js'
+import type { Value, ValueContext } from './value-handles.js'
 
 /** What a replicator reports to its client. */
 export interface ReplicatorEvents {
@@ -60,7 +60,7 @@ export class Replicator implements ValueContext {
   readonly outbox: WriteOutbox
   readonly link: ServerLink | null
   readonly #subscriptions = new Subscriptions((error) => this.#time.soon(() => this.#events.error(error)))
-  readonly #announcements = new Announcements()
+  readonly #announcements = new PresenceAnnouncements()
   readonly #outboxStorage: OutboxStorage | null
   /** The end of the names of presence on this connection. */
   #suffix = ''
@@ -100,7 +100,7 @@ export class Replicator implements ValueContext {
     })
   }
 
-  get pending(): PendingIndex {
+  get pending(): PendingWriteIndex {
     return this.outbox.index
   }
 
@@ -170,7 +170,7 @@ export class Replicator implements ValueContext {
     this.#events.write()
   }
 
-  /** See `Announcements.set`. */
+  /** See `PresenceAnnouncements.set`. */
   here(prefix: string, who: Json): () => void {
     this.checkOpen()
     const remove = this.#announcements.set(prefix, who)

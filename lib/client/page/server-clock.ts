@@ -2,7 +2,7 @@
  * Estimates the server's time, and stamps register writes with it. A page's own clock may be wrong
  * by hours, so it only measures spans.
  */
-import type { Scope } from './scope.js'
+import type { Scope } from './globals.js'
 
 /** As in kinds/hybrid-clock.ts. The client imports nothing of the store. */
 const stampsPerMs = 1_024

@@ -12,9 +12,9 @@ import {
   type Request,
   type Topic
 } from '../../protocol/wire/client-messages.js'
-import { fullError } from './checks.js'
-import type { Write } from './pending.js'
-import type { Value } from './values.js'
+import { fullError } from './argument-checks.js'
+import type { Write } from './pending-writes.js'
+import type { Value } from './value-handles.js'
 
 type Handle = Value<unknown>
 

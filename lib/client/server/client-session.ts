@@ -17,19 +17,19 @@ import {
 } from '../../protocol/wire/client-messages.js'
 import type { Link } from '../../protocol/dial/link.js'
 import { isGossipError } from '../../base/errors.js'
-import { overFixedLimit } from '../../base/failures.js'
-import type { Visitor } from '../../host/store/query/rankings.js'
+import { overFixedLimit } from '../../base/connection-failures.js'
+import type { Visitor } from '../../host/store/query/ranking-cache.js'
 import type { Store } from '../../host/store/store.js'
 import type { Connection } from '../../transport/connection.js'
 import type { KindView } from './kind-view.js'
 import { ListSubscription } from './list-subscription.js'
 import { ClientPresence } from './presence.js'
 import { RankedSubscription } from './ranked-subscription.js'
-import { parseRequest, selectionIn } from './requests.js'
+import { parseRequest, selectionIn } from './parse-requests.js'
 import { SetSubscription, type SetWatchers } from './set-watchers.js'
 import { ClientSocket } from './socket.js'
 import { NameSubscription, type Feed, type RowReader } from './subscription.js'
-import type { Writes } from './writes.js'
+import type { ClientWrites } from './client-writes.js'
 
 /** What a client's session needs of its server. */
 export interface ClientSessionContext {
@@ -86,7 +86,7 @@ export class ClientSession implements RowReader {
     readonly connection: Connection,
     readonly link: Link,
     readonly hello: Pick<Hello, 'visit' | 'server'>,
-    public writes: Writes
+    public writes: ClientWrites
   ) {
     this.heardAt = server.store.core.time.now()
     this.visitor = link.address ?? Symbol()
@@ -126,7 +126,7 @@ export class ClientSession implements RowReader {
   }
 
   /** Applies new rights to the subscriptions and to the presence. */
-  reauthorize(writes: Writes): void {
+  reauthorize(writes: ClientWrites): void {
     this.writes = writes
     for (const subscription of this.#subscriptions.values()) subscription.resend()
     this.#no.push(...this.presence.review(writes))

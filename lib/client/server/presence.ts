@@ -8,7 +8,7 @@ import { presencesMax } from '../../protocol/wire/client-messages.js'
 import { isGossipError } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
 import type { Store } from '../../host/store/store.js'
-import type { Writes } from './writes.js'
+import type { ClientWrites } from './client-writes.js'
 
 export class ClientPresence {
   readonly #names = new Map<string, Json>()
@@ -17,7 +17,7 @@ export class ClientPresence {
   constructor(private readonly store: Store) {}
 
   /** Writes `who` to a register, or without `who` clears it. Returns a refusal's code, or null. */
-  set(name: string, who: Json | undefined, writes: Writes): string | null {
+  set(name: string, who: Json | undefined, writes: ClientWrites): string | null {
     const wasHere = this.#names.delete(name)
     const code = this.#names.size >= presencesMax ? 'ERR_FULL' : refusalOf(name, who, writes) ?? this.#refusalOfName(name)
     if (code === null && who !== undefined) {
@@ -30,7 +30,7 @@ export class ClientPresence {
   }
 
   /** Clears the registers for which the client has lost its right. Returns their names and codes. */
-  review(writes: Writes): [name: string, code: string][] {
+  review(writes: ClientWrites): [name: string, code: string][] {
     return [...this.#names].flatMap(([name, who]) => {
       const code = refusalOf(name, who, writes)
       if (code === null) return []
@@ -64,7 +64,7 @@ export class ClientPresence {
 }
 
 /** Presence ends by clearing the register, so the client needs the right to that, too. */
-function refusalOf(name: string, who: Json | undefined, writes: Writes): string | null {
+function refusalOf(name: string, who: Json | undefined, writes: ClientWrites): string | null {
   return writes.refusalOf(['register', name, 0]) ?? (who === undefined ? null : writes.refusalOf(['register', name, 0, who]))
 }
 

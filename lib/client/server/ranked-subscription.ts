@@ -6,8 +6,8 @@
  * went to another visitor, the client is told so once, and gets its rows later.
  */
 import type { Selection } from '../../base/query.js'
-import type { Ranked, Ranking } from '../../host/store/query/ranking.js'
-import type { KeyedFilter, Rankings } from '../../host/store/query/rankings.js'
+import type { Ranked, CounterRanking } from '../../host/store/query/ranking.js'
+import type { KeyedFilter, RankingCache } from '../../host/store/query/ranking-cache.js'
 import { isServerName } from '../../protocol/log/server-names.js'
 import type { Feed, RowReader, Taken } from './subscription.js'
 
@@ -15,7 +15,7 @@ const publicNames: KeyedFilter = { key: 'public', fits: (name) => !isServerName(
 
 export class RankedSubscription implements Feed {
   readonly isList = true
-  #ranking: Ranking | null = null
+  #ranking: CounterRanking | null = null
   /** The filter of the client's own ranking; null while it uses a shared one. */
   #own: KeyedFilter | null = null
   /** The rows that the client has; null if it must get all. */
@@ -26,7 +26,7 @@ export class RankedSubscription implements Feed {
   constructor(
     readonly key: string,
     private readonly selection: Selection,
-    private readonly rankings: Rankings,
+    private readonly rankings: RankingCache,
     private readonly reader: RowReader
   ) {
     this.resend()
@@ -81,7 +81,7 @@ export class RankedSubscription implements Feed {
     return this.#join(this.#own) === null ? null : this.#read()
   }
 
-  #join(filter: KeyedFilter | undefined): Ranking | null {
+  #join(filter: KeyedFilter | undefined): CounterRanking | null {
     const ranking = this.#ranking = this.rankings.find(this.selection, filter, this.reader.visitor)
     if (ranking === null) this.#awaitSpace()
     else ranking.listeners.add(this.#markDue)

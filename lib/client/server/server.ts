@@ -9,20 +9,20 @@ import { kinds, type Do, type Kind } from '../../protocol/wire/client-messages.j
 import { InboundLimits, type InboundLimit } from '../../protocol/dial/inbound-limits.js'
 import { Link } from '../../protocol/dial/link.js'
 import { isGossipError, misuse, type GossipError } from '../../base/errors.js'
-import { keylessClient, silentClient } from '../../base/failures.js'
+import { keylessClient, silentClient } from '../../base/connection-failures.js'
 import { watchNames } from '../../host/core/watch-names.js'
 import type { Store } from '../../host/store/store.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
 import { isLoopback } from '../../transport/ip.js'
-import { turnAway } from '../../transport/turn-away.js'
+import { turnAway } from '../../transport/refuse-connection.js'
 import { ClientSession, type ClientSessionContext } from './client-session.js'
 import { KindView } from './kind-view.js'
 import { WriteForwarder, type ServerLinks } from './write-forwarder.js'
-import { Rounds } from './rounds.js'
+import { SendRounds } from './send-rounds.js'
 import { SetWatchers } from './set-watchers.js'
-import { Visits } from './visits.js'
-import { Writes } from './writes.js'
+import { VisitDeduplication } from './visit-deduplication.js'
+import { ClientWrites } from './client-writes.js'
 
 /** What the server needs of its node. */
 export interface ServerContext extends ServerLinks {
@@ -44,8 +44,8 @@ export class ClientServer implements ClientSessionContext {
   /** The connected clients, with their addresses. */
   readonly #clients = new Map<ClientSession, string | null>()
   readonly #views: ReadonlyMap<string, KindView>
-  readonly #visits: Visits
-  readonly #rounds: Rounds
+  readonly #visits: VisitDeduplication
+  readonly #rounds: SendRounds
   readonly #limits: InboundLimits
   readonly #beatAlarm: Alarm
   #isWatching = false
@@ -58,9 +58,9 @@ export class ClientServer implements ClientSessionContext {
     if (core.encryption !== undefined)
       throw misuse('a store with the option group serves no clients, because they would get its data unencrypted')
     this.#views = new Map(kinds.map((kind) => [kind, new KindView(store, kind, () => this.#rounds.request())]))
-    this.#visits = new Visits(replica, random)
+    this.#visits = new VisitDeduplication(replica, random)
     this.sets = new SetWatchers(store)
-    this.#rounds = new Rounds(core, [...this.#views.values(), this.sets], (client, reason) => this.#end(client, reason))
+    this.#rounds = new SendRounds(core, [...this.#views.values(), this.sets], (client, reason) => this.#end(client, reason))
     this.#limits = new InboundLimits({ ...core.limits, inboundMax: core.limits.clientsMax })
     // The event loop first reads the sockets, whose messages may have arrived while the process was busy.
     this.#beatAlarm = alarmOf(core.time, () => core.time.soon(() => this.#beat()))
@@ -81,7 +81,7 @@ export class ClientServer implements ClientSessionContext {
     if (limit !== null) this.node.full(limit === 'inboundMax' ? 'clientsMax' : limit, address)
     if (limit !== null || this.#isClosed) return turnAway(connection, 'full')
     if (!replica.isWritable) return turnAway(connection, 'disk')
-    let writes: Writes
+    let writes: ClientWrites
     try {
       writes = this.#authorize(connection, address)
     } catch (error) {
@@ -151,11 +151,11 @@ export class ClientServer implements ClientSessionContext {
   }
 
   /** @throws GossipError `ERR_KEY`, `ERR_RIGHT` */
-  #authorize({ user, client }: Connection, address: string | null): Writes {
+  #authorize({ user, client }: Connection, address: string | null): ClientWrites {
     const { store, store: { replica: { accessControl } } } = this
     if (accessControl.handshake !== null && client !== 'keyless') throw keylessClient()
     const access = { id: user ?? address, host: null, isPublic: true, onError: this.#onAuthorizeError }
-    return new Writes(store, accessControl.authorize(access, { host: clientHost, life: '' }))
+    return new ClientWrites(store, accessControl.authorize(access, { host: clientHost, life: '' }))
   }
 
   /** A client chooses the value that `write` gets, and must not end the process by an odd one. */

@@ -1,7 +1,7 @@
 /**
  * Defines what all subscriptions of a client have in common, and implements that to a single name.
  */
-import type { Visitor } from '../../host/store/query/rankings.js'
+import type { Visitor } from '../../host/store/query/ranking-cache.js'
 import type { KindView, Subscriber } from './kind-view.js'
 
 /** What a subscription needs of its client. */

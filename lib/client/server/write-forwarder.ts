@@ -12,9 +12,9 @@ import type { Session } from '../../protocol/sync/session.js'
 import { isObject, type Json } from '../../base/json.js'
 import { isCount } from '../../base/limits.js'
 import type { Store } from '../../host/store/store.js'
-import { isDid, isDo } from './requests.js'
-import type { Visits } from './visits.js'
-import { onceOnlyNameOf, Writes } from './writes.js'
+import { isDid, isDo } from './parse-requests.js'
+import type { VisitDeduplication } from './visit-deduplication.js'
+import { onceOnlyNameOf, ClientWrites } from './client-writes.js'
 
 /** The links to other servers. */
 export interface ServerLinks {
@@ -25,7 +25,7 @@ export interface ServerLinks {
 }
 
 /** The receiver of an answer. */
-type Asker = { readonly writes: Writes; answer(did: Did): void }
+type Asker = { readonly writes: ClientWrites; answer(did: Did): void }
 
 type Question = { host: string; visit: string; asker: Asker; length: number; cancel: () => void }
 
@@ -44,7 +44,7 @@ export class WriteForwarder {
   readonly #loads = new Map<string, Load>()
   #count = 0
 
-  constructor(private readonly store: Store, private readonly visits: Visits, private readonly links: ServerLinks) {}
+  constructor(private readonly store: Store, private readonly visits: VisitDeduplication, private readonly links: ServerLinks) {}
 
   /** Forwards writes to `host`, if it is linked and may read their names. */
   forward(host: string, [visit, server, known, first, writes]: Do, asker: Asker): void {
@@ -86,7 +86,7 @@ export class WriteForwarder {
     const { store, store: { replica } } = this
     const session = this.links.session(host)
     if (session === undefined || !replica.isWritable || replica.signing !== null) return
-    const did = this.visits.take(writes, new Writes(store, session.permit, true)) as Json
+    const did = this.visits.take(writes, new ClientWrites(store, session.permit, true)) as Json
     const answer = { id, did, author: replica.own.id, seq: replica.own.held.have }
     if (replica.writer === null) return this.links.send(host, answer)
     replica.writer.flush((error) => {

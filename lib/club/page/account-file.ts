@@ -4,9 +4,9 @@
 import type { Identity, Keys } from '../../entries/signed.js'
 import { Refusal } from '../shared/refusal.js'
 import type { Account } from './account.js'
-import { browser } from './browser.js'
+import { browser } from './browser-types.js'
 import { canExport, formerKeys, identityOfKeys, keptKeys, useKeys } from './keys.js'
-import { Notes } from './notes.js'
+import { LocalStorageNotes } from './local-storage-notes.js'
 
 export type ConfirmSwitch = (next: Identity, current: Identity) => boolean | Promise<boolean>
 
@@ -48,7 +48,7 @@ export async function keysInFile(file: Blob): Promise<Keys> {
 /** Resolves with the accounts that the present one has replaced, without those that nobody has used. */
 export async function otherAccounts(user: string): Promise<Map<Identity, Keys>> {
   const all = await Promise.all((await formerKeys(user)).map(async (keys) => [await identityOfKeys(keys), keys] as const))
-  return new Map(all.filter(([identity]) => !new Notes(identity).isUnused))
+  return new Map(all.filter(([identity]) => !new LocalStorageNotes(identity).isUnused))
 }
 
 /**
@@ -58,7 +58,7 @@ export async function otherAccounts(user: string): Promise<Map<Identity, Keys>> 
 export async function switchAccount(user: string, keys: Keys, confirm: ConfirmSwitch): Promise<boolean> {
   const [current, next] = [await identityOfKeys(await keptKeys(user, keys)), await identityOfKeys(keys)]
   if (current === next) return true
-  if (!new Notes(current).isUnused && !await confirm(next, current)) return false
+  if (!new LocalStorageNotes(current).isUnused && !await confirm(next, current)) return false
   await useKeys(user, keys)
   return true
 }
@@ -66,6 +66,6 @@ export async function switchAccount(user: string, keys: Keys, confirm: ConfirmSw
 /** Like `switchAccount`, for the keys from a file or a link. Their owner has joined before, and is not asked again. */
 export async function importAccount(user: string, keys: Keys, confirm: ConfirmSwitch): Promise<boolean> {
   const isSwitched = await switchAccount(user, keys, confirm)
-  if (isSwitched) new Notes(await identityOfKeys(keys)).choose()
+  if (isSwitched) new LocalStorageNotes(await identityOfKeys(keys)).choose()
   return isSwitched
 }

@@ -8,9 +8,9 @@ import { bounds, deleteAll, keepNode, type BasicStore, type KeptNode, type Small
 import { followGraph, signed } from '../../entries/signed.js'
 import type { FollowGraph, FollowWarning, Identity, Keys, Signed } from '../../entries/signed.js'
 import { PhotoRows } from '../shared/photo-rows.js'
-import { browser, event } from './browser.js'
+import { browser, event } from './browser-types.js'
 import { canExport, deleteKeys, identityOfKeys, keptKeys } from './keys.js'
-import { Notes } from './notes.js'
+import { LocalStorageNotes } from './local-storage-notes.js'
 
 /** `ClubOptions` describes these. */
 export type AccountOptions = {
@@ -32,7 +32,7 @@ export async function openAccount({ user = 'me', ...options }: AccountOptions): 
 
 export class Account {
   readonly net: string
-  readonly notes: Notes
+  readonly notes: LocalStorageNotes
   readonly graph: FollowGraph
   readonly tab: KeptNode
   /** Null while this tab has no node. */
@@ -50,7 +50,7 @@ export class Account {
   constructor(options: AccountOptions, readonly user: string, readonly keys: Keys, readonly identity: Identity) {
     const { net, membersMax = 500, sharedPrefixes = [], limits, now, onWarning } = options
     this.net = net
-    this.notes = new Notes(identity)
+    this.notes = new LocalStorageNotes(identity)
     // Each account has its own journal. That of an account from before 0.9.0 is named after the user.
     this.#label = canExport(keys) ? identity : user
     this.#sharedPrefixes = sharedPrefixes

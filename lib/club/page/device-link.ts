@@ -10,7 +10,7 @@ import { hashOf, hexOf } from '../shared/photo-rows.js'
 import { Refusal } from '../shared/refusal.js'
 import { keysInFile, textOfAccount } from './account-file.js'
 import type { Account } from './account.js'
-import { browser } from './browser.js'
+import { browser } from './browser-types.js'
 
 /** Each key encrypts only one text, so the nonce can be fixed. */
 const cipher = { name: 'AES-GCM', iv: /* @__PURE__ */ new Uint8Array(12) }

@@ -4,8 +4,8 @@
  * Under a name is the account in use, and under `NAME former` a list of those that it has replaced.
  */
 import { createKeys, signed, type Identity, type Keys } from '../../entries/signed.js'
-import { browser, event } from './browser.js'
-import { Notes } from './notes.js'
+import { browser, event } from './browser-types.js'
+import { LocalStorageNotes } from './local-storage-notes.js'
 
 type Stored = { current: Keys | undefined; former: Keys[] }
 
@@ -19,7 +19,7 @@ export const identityOfKeys = async (keys: Keys): Promise<Identity> => (await si
 export async function keptKeys(name: string, given?: Keys): Promise<Keys> {
   const fresh = given ?? await createKeys()
   const { current } = await change(name, ({ current = fresh, former }) => ({ current, former }))
-  if (given === undefined && current === fresh) new Notes(await identityOfKeys(fresh)).set('use', 'unused')
+  if (given === undefined && current === fresh) new LocalStorageNotes(await identityOfKeys(fresh)).set('use', 'unused')
   return current
 }
 

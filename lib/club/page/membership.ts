@@ -10,9 +10,9 @@ import { identityOf, type Identity } from '../../entries/signed.js'
 import { Login } from '../shared/login.js'
 import { Refusal, statuses } from '../shared/refusal.js'
 import type { Account, Session } from './account.js'
-import { browser } from './browser.js'
+import { browser } from './browser-types.js'
 import { canExport } from './keys.js'
-import { keptInvitation } from './links.js'
+import { keptInvitation } from './follow-links.js'
 
 export class Membership {
   readonly login: Login

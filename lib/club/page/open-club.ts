@@ -7,9 +7,9 @@ import { warn } from '../../base/warn.js'
 import type { FollowWarning, Identity } from '../../entries/signed.js'
 import { Refusal } from '../shared/refusal.js'
 import { openAccount } from './account.js'
-import { browser } from './browser.js'
+import { browser } from './browser-types.js'
 import { Club } from './club.js'
-import { followLink, linkIn, takeLinkFromAddress } from './links.js'
+import { followLink, linkIn, takeLinkFromAddress } from './follow-links.js'
 import { PubClock } from './pub-clock.js'
 
 /** The options of `openClub`. */

@@ -3,10 +3,10 @@
  *
  * The pub still has other people's photos, so those copies give way whenever the device is full.
  */
-import { expendable } from '../../base/expendable.js'
+import { expendable } from '../../base/evictable-caches.js'
 import type { Login } from '../shared/login.js'
 import { hashOf, type Photo } from '../shared/photo-rows.js'
-import { browser, type Cache } from './browser.js'
+import { browser, type Cache } from './browser-types.js'
 
 /** Of other people's photos, a device keeps this many: those that it has fetched last. */
 const othersMax = 2000

@@ -5,7 +5,7 @@
  * download is repeated after a pause that doubles, but only while the photo is still wanted.
  */
 import type { Photo } from '../shared/photo-rows.js'
-import { browser, type Observer, type PhotoElement } from './browser.js'
+import { browser, type Observer, type PhotoElement } from './browser-types.js'
 import { pathOf, type PhotoCache } from './photo-cache.js'
 
 const [pauseMsMin, pauseMsMax] = [500, 300_000]

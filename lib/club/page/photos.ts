@@ -5,13 +5,13 @@ import { isIdentity } from '../../entries/signed.js'
 import { hashOf, hexOf, isPhoto, type Photo } from '../shared/photo-rows.js'
 import { Refusal } from '../shared/refusal.js'
 import type { Account, Session } from './account.js'
-import type { PhotoElement } from './browser.js'
+import type { PhotoElement } from './browser-types.js'
 import type { Membership } from './membership.js'
 import { OneAtATime } from './one-at-a-time.js'
 import { PhotoCache } from './photo-cache.js'
 import { PhotoLoads } from './photo-loads.js'
 import { PhotoUploads } from './photo-uploads.js'
-import { shrink } from './shrink.js'
+import { shrink } from './shrink-photo.js'
 
 /** The photos of a club: `club.photos`. */
 export class ClubPhotos {

@@ -8,7 +8,7 @@
  * right clock would date a write in the future. So after a gap, a clock that was slow counts as
  * right, unless it is still behind the time that the pub told last.
  */
-import { browser } from './browser.js'
+import { browser } from './browser-types.js'
 
 const answerMsMax = 3000
 

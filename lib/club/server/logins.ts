@@ -12,7 +12,7 @@ import { Refusal, statuses } from '../shared/refusal.js'
 import { readJson, type MemberRoutes, type PublicRoutes } from './http.js'
 import type { Members } from './members.js'
 import type { Origins } from './origins.js'
-import { areSame } from './secrets.js'
+import { areSame } from './compare-secrets.js'
 
 const lifetimesMs = { challenge: 60_000, token: 3_600_000 }
 

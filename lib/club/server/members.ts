@@ -14,7 +14,7 @@ import { createHmac, randomBytes, randomUUID } from 'node:crypto'
 import type { Store } from '../../../index.js'
 import { signBytes, verifyBytes, type FollowGraph, type Identity, type SsbKeys } from '../../entries/signed.js'
 import { Refusal, statuses } from '../shared/refusal.js'
-import { areSame } from './secrets.js'
+import { areSame } from './compare-secrets.js'
 
 type Settings = { store: Store; graph: FollowGraph; keys: SsbKeys; net: string; firstInvitation: string; membersMax: number }
 

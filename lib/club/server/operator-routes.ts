@@ -8,7 +8,7 @@ import { Refusal } from '../shared/refusal.js'
 import { isUnwritable, type DiskSpace } from './disk-space.js'
 import { readJson, type MemberRoutes } from './http.js'
 import type { Listed, Members } from './members.js'
-import { canMean, lineOf, type Named } from './names.js'
+import { canMean, lineOf, type Named } from './member-names.js'
 import type { PhotoFiles } from './photo-files.js'
 
 type Settings = {

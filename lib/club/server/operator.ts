@@ -7,7 +7,7 @@ import type { SsbKeys } from '../../entries/signed.js'
 import { Login } from '../shared/login.js'
 import { Refusal } from '../shared/refusal.js'
 import { readValue, type Running } from './data-folder.js'
-import { lineOf, type Named } from './names.js'
+import { lineOf, type Named } from './member-names.js'
 import type { ListedForOperator } from './operator-routes.js'
 
 const usage = `Usage: node club/operator.js COMMAND [--data FOLDER]

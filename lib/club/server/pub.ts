@@ -11,7 +11,7 @@ import { createKeys, followGraph, signed, type SsbKeys } from '../../entries/sig
 import { PhotoRows } from '../shared/photo-rows.js'
 import { checkKeysAreKept, keptValue, writeValue } from './data-folder.js'
 import { DiskSpace } from './disk-space.js'
-import { Gate } from './gate.js'
+import { SyncGate } from './sync-gate.js'
 import { DeviceLinks } from './device-links.js'
 import { listen, type Listening, type MemberRoutes, type PublicRoutes } from './http.js'
 import { Logins } from './logins.js'
@@ -127,7 +127,7 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
   limitWarnings(node)
   disk.watch(store)
   const members = new Members({ store, graph, keys, net, firstInvitation, membersMax })
-  const gate = new Gate(members, origins, () => store.reauthorize())
+  const gate = new SyncGate(members, origins, () => store.reauthorize())
   const invitationLink = (): string => `${origins.main}/#invitation=${members.invitation}`
   try {
     await graph.ready

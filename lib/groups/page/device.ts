@@ -12,11 +12,11 @@ import {
   storageError,
   transact,
   writableStore
-} from '../../journal/level/databases.js'
-import type { Database } from '../../journal/level/databases.js'
+} from '../../journal/level/indexed-db-promises.js'
+import type { Database } from '../../journal/level/indexed-db-promises.js'
 import type { AnyRoomsOptions } from '../../rooms/options.js'
-import { isVisible, onUse } from '../../journal/tabs/tab.js'
-import { takeRooms } from '../../rooms/page/take.js'
+import { isVisible, onUse } from '../../journal/tabs/tab-activity.js'
+import { takeRooms } from '../../rooms/page/start-takeover.js'
 import type { Device, GroupRooms, TabChannel, TakeFrom, Versioned } from '../device.js'
 
 type Channel = { onmessage: (event: { data: string }) => void; postMessage(data: string): void; close(): void }

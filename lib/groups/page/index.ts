@@ -5,7 +5,7 @@
 import { check } from '../../base/option-rules.js'
 import { ignore } from '../../base/pull.js'
 import { subtleOf } from '../../private/web-cipher.js'
-import { replaceInPage } from '../../journal/tabs/tab.js'
+import { replaceInPage } from '../../journal/tabs/tab-activity.js'
 import { Groups } from '../groups.js'
 import { checkGroupsOptions, type GroupsOptions } from '../options.js'
 import { PageDevice } from './device.js'

@@ -11,7 +11,7 @@ import type { RoomsStreamOptions } from '../../rooms/options.js'
 import type { RoomsPeer, Survey } from '../../rooms/port/peer.js'
 import type { RoomsStream, Vector } from '../../rooms/port/port.js'
 import { hasBeenOwner, isRetired, noteLack, takeStanding, type GroupRow } from '../group-row.js'
-import { Jobs, type Context } from '../context.js'
+import { BackgroundJobs, type GroupsContext } from '../context.js'
 import { tokenOf, withoutSecret } from '../options.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
 import { bringToPub } from './reupload.js'
@@ -23,7 +23,7 @@ const askAgainMs = 30_000
 export type Answer = Standing & { refusal: Error | null; wasForbidden: boolean; at: number }
 
 /** One stream to the pub, with all that ends with it. */
-export type PubConnection = { peer: RoomsPeer; requests: PubRequests; jobs: Jobs; answers: Map<string, Answer> }
+export type PubConnection = { peer: RoomsPeer; requests: PubRequests; jobs: BackgroundJobs; answers: Map<string, Answer> }
 
 const unreached: Survey = { pendingOf: () => null, isDelivered: () => false, isInSync: () => false }
 
@@ -38,7 +38,7 @@ export class PubLink {
   readonly #outdated = new Set<string>()
   #hasReportedToken = false
 
-  constructor(private readonly context: Context, private readonly own: OwnJournal) {
+  constructor(private readonly context: GroupsContext, private readonly own: OwnJournal) {
     const { connect, transports } = context.given
     const { rooms } = own.journal
     rooms.on('forbidden', () => context.reviewIn(0))
@@ -152,7 +152,7 @@ export class PubLink {
     const requests = new PubRequests(stream, tokenOf(context.given))
     const peer = this.own.journal.port.watchPeer(stream, context.reviewSoon)
     this.own.journal.port.watchSessionEnds(stream, (room, lacking) => this.onSessionEnd(room, lacking))
-    this.#connection = { peer, requests, jobs: new Jobs(context, () => !peer.isOpen), answers: new Map() }
+    this.#connection = { peer, requests, jobs: new BackgroundJobs(context, () => !peer.isOpen), answers: new Map() }
     const review = (): void => context.reviewIn(0)
     requests.admits.then(review, review)
     requests.onRecheck = (room) => {

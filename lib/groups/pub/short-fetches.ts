@@ -5,7 +5,7 @@
  * member would otherwise show the group as `syncing`.
  */
 import type { RoomsPeer } from '../../rooms/port/peer.js'
-import type { Context } from '../context.js'
+import type { GroupsContext } from '../context.js'
 import type { HeldJournal } from '../tabs/held-journal.js'
 
 const fetchMsMax = 2_000
@@ -15,7 +15,7 @@ export class ShortFetches {
   /** The rooms that were in sync with `#peer`, and not opened since. Each has the instant at which its fetch is long. */
   readonly #longAt = new Map<string, number>()
 
-  constructor(private readonly context: Context, private readonly journal: HeldJournal) {
+  constructor(private readonly context: GroupsContext, private readonly journal: HeldJournal) {
     journal.onOpen = (room) => void this.#longAt.delete(room)
   }
 

@@ -10,7 +10,7 @@ import { openGroup } from '../../private/group.js'
 import type { RoomOptions } from '../../rooms/options.js'
 import { RoomsPort, type RoomCalls, type StoreHooks } from '../../rooms/port/port.js'
 import { roomsOf, type GroupRow, type Move } from '../group-row.js'
-import type { Context } from '../context.js'
+import type { GroupsContext } from '../context.js'
 import type { GroupStore, TakeFrom } from '../device.js'
 
 /** The secrets of a journal's rooms. The catalog may forget one while its room still loads. */
@@ -26,7 +26,7 @@ export class HeldJournal {
   readonly #stores = new Map<string, Set<Promise<GroupStore>>>()
 
   private constructor(
-    private readonly context: Context,
+    private readonly context: GroupsContext,
     readonly slot: number,
     readonly port: RoomsPort,
     private readonly keys: Keys
@@ -50,7 +50,7 @@ export class HeldJournal {
   }
 
   /** Resolves with null if the journal's holder keeps it. The catalog is read again, since the journal may be ahead of it. */
-  static async take(context: Context, slot: number, from: TakeFrom): Promise<HeldJournal | null> {
+  static async take(context: GroupsContext, slot: number, from: TakeFrom): Promise<HeldJournal | null> {
     const { catalog, device, given: { host: firstHost, limits, parts, debug, restored, time, now, random } } = context
     const host = (slot === 0 ? firstHost : undefined) ?? catalog.value.journals[slot]?.host ?? undefined
     const keys: Keys = new Map()
@@ -197,7 +197,7 @@ export function takenError(): GossipError {
   return new GossipError('ERR_LOCKED', 'another tab has taken over the groups; this call changed nothing. Try again.')
 }
 
-async function optionsOf({ given, catalog }: Context, keys: Keys, room: string): Promise<RoomOptions> {
+async function optionsOf({ given, catalog }: GroupsContext, keys: Keys, room: string): Promise<RoomOptions> {
   const found = keys.get(room)
   if (found === undefined) throw misuse('this device has left the group')
   const options = await given.options?.(found.id)

@@ -2,9 +2,9 @@
  * Manages the journal in which a tab writes, and *collects* other journals into it.
  */
 import { ignore } from '../../base/pull.js'
-import { Queue } from '../../base/queue.js'
+import { AsyncQueue } from '../../base/async-queue.js'
 import type { Contents } from '../catalog.js'
-import { Jobs, type Context } from '../context.js'
+import { BackgroundJobs, type GroupsContext } from '../context.js'
 import type { TakeFrom } from '../device.js'
 import { handOverMove } from '../group-row.js'
 import { HeldJournal, takenError } from './held-journal.js'
@@ -13,13 +13,13 @@ import { HeldJournal, takenError } from './held-journal.js'
 const keptJournals = 4
 
 export class OwnJournal {
-  readonly jobs: Jobs
+  readonly jobs: BackgroundJobs
   /** No room is renamed or dropped during a collection. */
-  readonly #queue = new Queue()
+  readonly #queue = new AsyncQueue()
 
   /** @param holder is this tab's name in the journal's row of the catalog */
-  constructor(private readonly context: Context, readonly journal: HeldJournal, readonly holder: string) {
-    this.jobs = new Jobs(context, () => journal.isClosed)
+  constructor(private readonly context: GroupsContext, readonly journal: HeldJournal, readonly holder: string) {
+    this.jobs = new BackgroundJobs(context, () => journal.isClosed)
   }
 
   isHolderIn({ journals, isErasing }: Contents): boolean {

@@ -6,7 +6,7 @@
  */
 import { ignore } from '../../base/pull.js'
 import type { Contents } from '../catalog.js'
-import type { Context } from '../context.js'
+import type { GroupsContext } from '../context.js'
 import { takenError } from './held-journal.js'
 import type { OwnJournal } from './own-journal.js'
 
@@ -21,7 +21,7 @@ export class RemovalLock {
   #known: string | null = null
   #heardAt = -Infinity
 
-  constructor(private readonly context: Context) {}
+  constructor(private readonly context: GroupsContext) {}
 
   /** Whether a running tab has the lock, perhaps this one. */
   get isTaken(): boolean {

@@ -5,7 +5,7 @@ import { ignore, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump } from '../../base/pump.js'
 import type { RoomsPeer } from '../../rooms/port/peer.js'
 import type { RoomsStream } from '../../rooms/port/port.js'
-import type { Context } from '../context.js'
+import type { GroupsContext } from '../context.js'
 import type { TabChannel } from '../device.js'
 import type { HeldJournal } from './held-journal.js'
 
@@ -21,7 +21,7 @@ export class SiblingLink {
   readonly #inbox: unknown[] = []
   #openRead: SourceCallback<unknown> | null = null
 
-  constructor(private readonly context: Context, private readonly journal: HeldJournal, name: string) {
+  constructor(private readonly context: GroupsContext, private readonly journal: HeldJournal, name: string) {
     this.#channel = context.device.channel(name, (text) => (text === bye ? this.end() : this.#receive(JSON.parse(text))))
   }
 

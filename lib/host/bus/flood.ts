@@ -12,7 +12,7 @@ import { hostOf } from '../core/options.js'
 import type { PeerListeners } from '../core/subscriber.js'
 import { TopicChannel } from './topic-channel.js'
 import type { Events } from '../../base/emitter.js'
-import { EventNames } from '../../base/event-names.js'
+import { EventNameCheck } from '../../base/event-name-check.js'
 import type { Json } from '../../base/json.js'
 import { argsOf } from '../../protocol/kinds/event.js'
 import type { Change } from '../../protocol/log/change.js'
@@ -55,7 +55,7 @@ export type FloodEvents = Events & {
   undelivered: [hosts: string[]]
 }
 
-const floodEvents = /* @__PURE__ */ new EventNames<FloodEvents>(
+const floodEvents = /* @__PURE__ */ new EventNameCheck<FloodEvents>(
   'a flood',
   { undelivered: true, error: true },
   'To receive messages, pass the option onMessage to createFlood; for peers, onConnect and onDisconnect.'

@@ -1,7 +1,7 @@
 /**
  * Calls the user's `authorize`, and turns its result into a peer's permissions.
  */
-import { noRights } from '../../base/failures.js'
+import { noRights } from '../../base/connection-failures.js'
 import type { AccessControl } from '../../protocol/sync/access.js'
 import { Permit } from '../../protocol/sync/access.js'
 import type { Rights } from '../../protocol/sync/access.js'

@@ -5,7 +5,7 @@
  * grows steadily has then at least as long to go as it has run. So the alarm needs no clock, and
  * no state that a restart would lose.
  */
-import { historyShareOf, type HistoryShare } from '../../protocol/replica/history.js'
+import { historyShareOf, type HistoryShare } from '../../protocol/replica/history-estimate.js'
 import { cellBytes } from '../../protocol/replica/quota.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 

@@ -4,7 +4,7 @@
 import { GossipError, misuse } from '../../base/errors.js'
 import { textOf } from '../../base/json.js'
 import { CounterKind } from '../../protocol/kinds/counter.js'
-import { OwnCounterKind } from '../../protocol/kinds/own-counter.js'
+import { CustomNumberCounterKind } from '../../protocol/kinds/custom-number-counter.js'
 import { bigint, bigintOf } from '../../protocol/kinds/bigint.js'
 import type { Numbers } from '../../protocol/kinds/numbers.js'
 import { limits } from '../../base/limits.js'
@@ -20,7 +20,7 @@ export function countersOf(bounds: Limits, numbers: readonly Numbers<unknown>[])
     checkNumbers(one)
     if (counters.some(({ numbers: { name } }) => name === one.name))
       throw misuse(`two number types in the option numbers are called "${one.name}": rename one`)
-    counters.push(new OwnCounterKind(one, bounds))
+    counters.push(new CustomNumberCounterKind(one, bounds))
   }
   return counters
 }

@@ -2,11 +2,11 @@
  * Creates and tracks the open streams of a host.
  */
 import { isOwnAbort, markHeard, warnOfFailure } from '../../base/failure-warnings.js'
-import { tooManyStreams } from '../../base/failures.js'
+import { tooManyStreams } from '../../base/connection-failures.js'
 import { Session } from '../../protocol/sync/session.js'
 import type { SessionOptions } from '../../protocol/sync/session.js'
-import { withoutRequest } from '../../protocol/wire/ascii.js'
-import { parseBodies } from '../../protocol/wire/unparsed.js'
+import { withoutRequest } from '../../protocol/wire/ascii-escape.js'
+import { parseBodies } from '../../protocol/wire/unparsed-json.js'
 import { SessionStream, type Trace } from '../stream/session-stream.js'
 import type { Core } from './core.js'
 import type { Debug } from './options.js'

@@ -1,7 +1,7 @@
 /**
  * Reports the names whose value may have changed, or that may have become listed or unlisted.
  */
-import { isHiddenKind } from '../../protocol/replica/listing.js'
+import { isHiddenKind } from '../../protocol/replica/name-visibility.js'
 import { unmarked } from '../../protocol/log/marker-names.js'
 import type { Core } from './core.js'
 

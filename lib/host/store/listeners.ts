@@ -5,7 +5,7 @@
  */
 import { onAbort } from '../../base/wait.js'
 import { Listeners } from '../../base/emitter.js'
-import { runUnnested } from '../../base/unnested.js'
+import { runUnnested } from '../../base/non-reentrant.js'
 import type { BasicStore } from './basic-store.js'
 
 /** Called with a name's value after it has changed. */

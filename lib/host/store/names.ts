@@ -9,7 +9,7 @@ import { byName } from '../../base/query.js'
 import { atOnce, type Work } from '../../base/slices.js'
 import { inSlices, turnOf } from '../../base/turns.js'
 import { copyOf, scanNames, scanSteps } from '../../protocol/log/name-scan.js'
-import { isListed } from '../../protocol/replica/listing.js'
+import { isListed } from '../../protocol/replica/name-visibility.js'
 import type { BasicStore } from './basic-store.js'
 
 /**

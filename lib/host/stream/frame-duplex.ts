@@ -8,7 +8,7 @@
  * end its stream. Then the stream is "cut": both directions are aborted.
  */
 import { isGossipError, secondRead, type GossipError } from '../../base/errors.js'
-import { reusedStream, unendedStream, wrongSource } from '../../base/failures.js'
+import { reusedStream, unendedStream, wrongSource } from '../../base/connection-failures.js'
 import { ignore, type Abort, type Duplex, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump, type End } from '../../base/pump.js'
 import { spanMsMin, type Time } from '../../base/time.js'

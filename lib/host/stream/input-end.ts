@@ -4,7 +4,7 @@
  * Several report it with an error, even between two frames. That error would be taken for a wrong
  * codec, although the peer has only left, or was a health check.
  */
-import { brokenConnection } from '../../base/failures.js'
+import { brokenConnection } from '../../base/connection-failures.js'
 
 /** The errors of pull-length-prefixed, secret-handshake and muxrpc for missing bytes. */
 const cutMessage = /^(stream ended with:|unexpected hangup|unexpected end of parent stream)/

@@ -5,7 +5,7 @@
  * At the end, it reports the hosts that have not acknowledged all local writes. If no other copy of
  * those writes exists, the user must hear of that, and of the cause.
  */
-import { withoutUserAndQuery } from '../../base/address.js'
+import { withoutUserAndQuery } from '../../base/redact-address.js'
 import { reasonIn } from '../../base/errors.js'
 import { explained, isServerMissing } from '../../base/failure-warnings.js'
 import type { Change } from '../../protocol/log/change.js'

@@ -5,10 +5,10 @@ import { GossipError, shown } from '../../base/errors.js'
 import { lifeKey, readLife, refuseRooms } from '../../protocol/persistence/entries.js'
 import type { Durable } from '../../protocol/persistence/journal.js'
 import { splitGeneration } from '../../protocol/wire/generation.js'
-import { withHome } from '../home.js'
+import { withHome } from '../expand-home.js'
 import { Folder } from './folder.js'
 import { holderOf } from './lock.js'
-import { scanFile, noFile } from './reading.js'
+import { scanFile, noFile } from './read-records.js'
 
 export type Checked = {
   /**
@@ -54,7 +54,7 @@ export async function check(given: string): Promise<Checked> {
     const [file, aside] = [disk.reader('journal'), disk.reader('journal.damaged')]
     aside?.close()
     try {
-      const contents = new Contents()
+      const contents = new JournalContents()
       const found = scanFile(file ?? noFile, (key, value) => contents.take(key, value))
       const { start, clean, wholeBytes, damaged, torn, records } = found
       return {
@@ -82,7 +82,7 @@ export async function check(given: string): Promise<Checked> {
 }
 
 /** Collects the live keys, the host and the life from a journal's entries. */
-class Contents {
+class JournalContents {
   readonly keys = new Set<string>()
   host: string | null = null
   life: string | null = null

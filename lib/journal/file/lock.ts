@@ -5,7 +5,7 @@
  * Node has no lock that the system frees when a process ends. A process id means nothing in another
  * container or on another machine. So:
  *
- * - If this process can look up the owner, the lock is valid while the owner runs (owner.ts).
+ * - If this process can look up the owner, the lock is valid while the owner runs (lock-owner.ts).
  * - Otherwise the lock is valid while it is renewed. After `staleMs` without renewal, another
  *   process may take it over. The file system's clock measures the age.
  * - The owner reads the lock before it acknowledges a write. So an owner that was suspended too
@@ -30,7 +30,7 @@ import { GossipError } from '../../base/errors.js'
 import { realTime } from '../../base/time.js'
 import { adopt } from './permissions.js'
 import { isBusy, retryBusySync } from './busy-retry.js'
-import { isAlive, isRenewed, nameOwner, ownerOf } from './owner.js'
+import { isAlive, isRenewed, nameOwner, ownerOf } from './lock-owner.js'
 
 /** These two are not options: all processes that share a folder must agree on them. */
 const renewMs = 3_000
@@ -41,7 +41,7 @@ const pollMs = 250
 
 const triesMax = 8
 
-export class Lock {
+export class FolderLock {
   /** Called once, when the lock is lost. */
   onLost: ((error: GossipError) => void) | null = null
   /** Why the lock was lost; null while this process has it. */
@@ -72,7 +72,7 @@ export class Lock {
    * @throws GossipError `ERR_LOCKED` if a running process keeps the lock. System errors pass
    * through.
    */
-  static *take(folder: string, waitMs: number): Generator<number, Lock, undefined> {
+  static *take(folder: string, waitMs: number): Generator<number, FolderLock, undefined> {
     const [path, text] = [join(folder, 'lock'), nameOwner()]
     let [seized, waitedMs] = [false, 0]
     const pause = (): number => {
@@ -90,7 +90,7 @@ export class Lock {
         yield pause()
         continue
       }
-      if (found === null) return new Lock(folder, text, seized)
+      if (found === null) return new FolderLock(folder, text, seized)
       const alive = isAlive(found.text)
       if (alive ?? (yield* waitForRenewal(path, found, pause))) {
         const owner = ownerOf(found.text)

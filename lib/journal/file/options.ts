@@ -4,8 +4,8 @@
 import type { Limits } from '../../base/limits.js'
 import type { Durable, Source } from '../../protocol/persistence/journal.js'
 import type { Appender } from './appender.js'
-import type { Images } from './images.js'
-import type { Lock } from './lock.js'
+import type { Images } from './image-keeper-interface.js'
+import type { FolderLock } from './lock.js'
 
 export type FileJournalOptions = {
   durable: Durable
@@ -15,7 +15,7 @@ export type FileJournalOptions = {
   /** Runs a function after `ms`. Returns a function that cancels the timer. */
   after: (ms: number, run: () => void, idle?: boolean) => () => void
   /** Reserves the folder for this process. Default: no lock. */
-  lock?: Pick<Lock, 'seized' | 'lost' | 'check' | 'renewDue'>
+  lock?: Pick<FolderLock, 'seized' | 'lost' | 'check' | 'renewDue'>
   /** Whether this process has replaced the file since it seized the lock, so that the former owner cannot reach it. */
   isRenewed?: boolean
   /** Keeps an image beside the file, for a fast start. Default: no image. */

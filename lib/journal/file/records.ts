@@ -15,7 +15,7 @@ import { crc32 } from './crc.js'
 /**
  * A record's type: `h` file head, `s` start of a process or key of an image, `e` its clean end, `p` put, `d` delete.
  *
- * An unknown mark counts as damage, so a new mark needs a higher `version` in reading.ts. Older
+ * An unknown mark counts as damage, so a new mark needs a higher `version` in read-records.ts. Older
  * versions refuse such a file, so no host could downgrade. A new type of entry needs no new mark:
  * see `protocol/persistence/entries.ts`.
  */
@@ -113,7 +113,7 @@ export interface Bytes {
 const pieceBytes = 1 << 20
 
 /** Iterates over the intact records of a file, with one piece in memory at a time. */
-export class Scan {
+export class RecordScan {
   /** Offset of the next record. All bytes before it are intact. */
   at = 0
   ending: Ending = 'whole'

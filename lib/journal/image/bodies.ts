@@ -12,10 +12,10 @@ import { countBefore } from '../../base/binary-search.js'
 import type { Kind } from '../../protocol/kinds/kind.js'
 import { registers, RegisterWrite } from '../../protocol/kinds/register.js'
 import type { CellBlock, FrozenBodies } from '../../protocol/log/cells.js'
-import { offsetOf } from '../../protocol/log/rows.js'
+import { offsetOf } from '../../protocol/log/row-allocator.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { CellsPiece, Emit, RunPiece } from './pieces.js'
-import { release } from './releasable.js'
+import { release } from './releasable-buffers.js'
 
 export type Kinds = Pick<Replica, 'kind'>
 
@@ -106,7 +106,7 @@ function decode(kind: Kind, part: string, text: string): unknown {
 }
 
 /** The frozen bodies of some neighbouring cells. It never changes. */
-class Run {
+class FrozenRun {
   /** The indexes of its cells in their block, without `to`. */
   readonly from: number
   readonly to: number
@@ -153,14 +153,14 @@ class Run {
  */
 export class FrozenBlock implements FrozenBodies {
   /** The bytes that were read of each run. */
-  readonly #runs = new Map<Run, number>()
+  readonly #runs = new Map<FrozenRun, number>()
   /** The latest copy of the block, from which an image may still be written. */
   #copy: WeakRef<CellBlock> | null = null
 
   constructor(private readonly kinds: Kinds, private readonly block: CellBlock) {}
 
   addRun(piece: RunPiece, bytes: Buffer): void {
-    this.#runs.set(new Run(this.kinds, piece, bytes), 0)
+    this.#runs.set(new FrozenRun(this.kinds, piece, bytes), 0)
   }
 
   thaw(i: number): unknown {
@@ -186,7 +186,7 @@ export class FrozenBlock implements FrozenBodies {
     return { thaw: (i) => runAt(this.#runs.keys(), i)?.bodyAt(i, copy) }
   }
 
-  #free(run: Run): void {
+  #free(run: FrozenRun): void {
     const { block } = this
     const copy = this.#copy?.deref() ?? block
     for (let i = run.from; i < run.to; i += 1) {
@@ -199,7 +199,7 @@ export class FrozenBlock implements FrozenBodies {
   }
 }
 
-function runAt(runs: Iterable<Run>, i: number): Run | undefined {
+function runAt(runs: Iterable<FrozenRun>, i: number): FrozenRun | undefined {
   for (const run of runs) if (run.from <= i && i < run.to) return run
   return undefined
 }

@@ -6,7 +6,7 @@ import { countBefore } from '../../base/binary-search.js'
 import { registers, type RegisterWrite } from '../../protocol/kinds/register.js'
 import { noRow, type Change } from '../../protocol/log/change.js'
 import { momentOf } from '../../protocol/log/expire-time.js'
-import type { Sorter } from '../../protocol/persistence/sorter.js'
+import type { Sorter } from '../../protocol/persistence/sorted-keys-interface.js'
 import type { NameEncoder } from './encode-names.js'
 import type { Emit, KeyChunk } from './pieces.js'
 

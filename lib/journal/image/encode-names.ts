@@ -9,9 +9,9 @@ import { hashOf, type HashKey } from '../../base/siphash.js'
 import type { Work } from '../../base/slices.js'
 import { noRow } from '../../protocol/log/change.js'
 import { twinKindOf } from '../../protocol/log/marker-names.js'
-import { Texts } from '../../protocol/log/name-texts.js'
+import { NameTexts } from '../../protocol/log/name-texts.js'
 import { chainMax, groupIn, type Group, type NameBlock, type Names } from '../../protocol/log/names.js'
-import { blockBits, blockRows, offsetOf } from '../../protocol/log/rows.js'
+import { blockBits, blockRows, offsetOf } from '../../protocol/log/row-allocator.js'
 import { isServerName } from '../../protocol/log/server-names.js'
 import { encodeHashTable } from './encode-hashes.js'
 import { blockSteps, charsPerStep, columnOf, dense, type Emit, type SummaryPiece } from './pieces.js'
@@ -113,7 +113,7 @@ export class NameEncoder {
     const strings = dense(used, (i) => this.textOf(first + i))
     const members = dense(used, (i) => this.#join(this.kindOf(first + i)))
     const group = members[0]?.index ?? 0
-    const texts = Object.assign(new Texts(), { strings })
+    const texts = Object.assign(new NameTexts(), { strings })
     texts.pack()
     const indexes: [number, Int32Array][] = []
     let steps = blockSteps + used / 2 + texts.packed.length / charsPerStep

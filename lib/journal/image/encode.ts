@@ -14,10 +14,10 @@ import type { Author } from '../../protocol/log/author.js'
 import { noRow, type Change } from '../../protocol/log/change.js'
 import { latest, momentOf, type Expire } from '../../protocol/log/expire-time.js'
 import { RankIndex } from '../../protocol/log/rank-index.js'
-import { blockRows, offsetOf } from '../../protocol/log/rows.js'
+import { blockRows, offsetOf } from '../../protocol/log/row-allocator.js'
 import { cellKey, contentOf, earlierKeys, nameKey, sealKey, type ContentSource } from '../../protocol/persistence/entries.js'
 import { weightOf } from '../../protocol/replica/quota.js'
-import { isRemoval } from '../../protocol/signed/footprints.js'
+import { isRemoval } from '../../protocol/signed/memory-footprints.js'
 import { BodyEncoder, commonKinds, type Kinds } from './bodies.js'
 import { encodeKeys, type Contents } from './encode-keys.js'
 import { NameEncoder } from './encode-names.js'
@@ -29,7 +29,7 @@ const [cellSteps, entrySteps] = [2, 3]
 
 type AuthorSum = { readonly index: number; readonly series: RankIndex<Change>; ordinaryBytes: number }
 
-export class Encoder {
+export class ImageEncoder {
   readonly #names: NameEncoder
   readonly #authors = new Map<Author, AuthorSum>()
   /** By a name's row in the image: whether it has an expiry. */

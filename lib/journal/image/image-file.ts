@@ -13,10 +13,10 @@
  */
 import { journalName, type Disk, type DiskFile } from '../file/disk.js'
 import { crcAfter } from '../file/crc.js'
-import type { Position } from '../file/reading.js'
-import { Scan, type Bytes } from '../file/records.js'
+import type { Position } from '../file/read-records.js'
+import { RecordScan, type Bytes } from '../file/records.js'
 import type { Piece } from './pieces.js'
-import { releasable } from './releasable.js'
+import { releasable } from './releasable-buffers.js'
 
 export const imageName = 'journal.image'
 
@@ -165,7 +165,7 @@ export function crcOfRange(file: Bytes, before: number, from: number, to: number
 function keyAt(journal: Bytes, position: number): Buffer {
   // A loss of power can leave a file of zeros.
   if (position === 0) throw new Error('it is damaged or incomplete')
-  const scan = new Scan(journal)
+  const scan = new RecordScan(journal)
   scan.at = Math.min(position, journal.size)
   const { imageKey } = scan.next() === 's' ? JSON.parse(scan.text) as { imageKey?: unknown } : {}
   if (typeof imageKey !== 'string') throw new Error('the journal was compacted or replaced since it was written')

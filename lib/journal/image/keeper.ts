@@ -11,29 +11,29 @@
  * 5. No failure of an image reaches the store. `debug` hears of each, and the operator of those
  *    that need action.
  * 6. An image must not end a process that would run without it: none is written when memory is short
- *    (memory.ts), or after a crash during an image (crashes.ts).
+ *    (memory-check.ts), or after a crash during an image (crash-loop-guard.ts).
  */
 import { isGossipError } from '../../base/errors.js'
 import { trace } from '../../base/trace.js'
 import { Names, type Name } from '../../protocol/log/names.js'
 import type { Each, Logging } from '../../protocol/persistence/journal.js'
-import type { Sorter } from '../../protocol/persistence/sorter.js'
+import type { Sorter } from '../../protocol/persistence/sorted-keys-interface.js'
 import type { JournalWriter } from '../../protocol/persistence/writer.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Appender } from '../file/appender.js'
 import { journalName, type Disk } from '../file/disk.js'
-import type { ImageDraft, Images, Tail } from '../file/images.js'
-import { watched } from '../file/reading.js'
+import type { ImageDraft, Images, Tail } from '../file/image-keeper-interface.js'
+import { watched } from '../file/read-records.js'
 import type { Bytes } from '../file/records.js'
 import { commonKinds, decodeOthers } from './bodies.js'
-import { crashedName, reviewCrashes, whyOff } from './crashes.js'
-import { Draft, removeQuietly } from './draft.js'
+import { crashedName, reviewCrashes, whyOff } from './crash-loop-guard.js'
+import { DraftWriter, removeQuietly } from './draft-writer.js'
 import type { Scope } from './encode-keys.js'
 import { crcOfRange, hasSerializer, imageName, ImageReader, partName, type Content, type Tie } from './image-file.js'
 import { loadImage } from './load.js'
-import { memoryAdvice, whyShort, type Memory } from './memory.js'
+import { memoryAdvice, whyShort, type Memory } from './memory-check.js'
 import type { Extent, Schedule } from './schedule.js'
-import type { Shortcuts } from './shortcuts.js'
+import type { StartupShortcuts } from './startup-shortcuts.js'
 import { copyState } from './state-copy.js'
 
 /** The free space is checked again after so many bytes were appended. */
@@ -62,9 +62,9 @@ export class ImageKeeper implements Images {
   #file: Appender | null = null
   /** The tie of the image in the folder; null if no image fits the journal. */
   #tie: Tie | null = null
-  #draft: Draft | null = null
+  #draft: DraftWriter | null = null
   /** Null unless the host has started from an image. */
-  #shortcuts: Shortcuts | null = null
+  #shortcuts: StartupShortcuts | null = null
   readonly #scopes: Scope[] = []
   /** Whether the next complete batch brings an image. */
   #isAsked = false
@@ -185,7 +185,7 @@ export class ImageKeeper implements Images {
     this.#shortcuts = null
     if (!this.#isClosing) this.options.schedule.rest(extent)
     try {
-      this.#draft = new Draft(this.disk, {
+      this.#draft = new DraftWriter(this.disk, {
         kinds: replica,
         fingerprint,
         copyState: () => copyState(replica, writer, this.#scopes),

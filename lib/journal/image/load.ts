@@ -17,17 +17,17 @@ import type { Log } from '../../protocol/log/log.js'
 import { Segment } from '../../protocol/log/name-hash-table.js'
 import type { Group, NameBlock, Names } from '../../protocol/log/names.js'
 import { RankEntries, type RankIndex } from '../../protocol/log/rank-index.js'
-import { blockBits, offsetOf, type Block } from '../../protocol/log/rows.js'
+import { blockBits, offsetOf, type Block } from '../../protocol/log/row-allocator.js'
 import { nameKey } from '../../protocol/persistence/entries.js'
 import type { Each } from '../../protocol/persistence/journal.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { FrozenBlock } from './bodies.js'
 import type { Content } from './image-file.js'
 import type { CellsPiece, NamesPiece, Piece, RanksPiece, RunPiece, SegmentPiece, SummaryPiece } from './pieces.js'
-import { Shortcuts } from './shortcuts.js'
+import { StartupShortcuts } from './startup-shortcuts.js'
 
 /** `each` must get the journal's later entries. */
-export type Loaded = { each: Each; shortcuts: Shortcuts }
+export type Loaded = { each: Each; shortcuts: StartupShortcuts }
 
 /**
  * Loads an image, and passes its entries to `each`. Call `decodeOthers` for its cells first.
@@ -54,7 +54,7 @@ export function loadImage(replica: Replica, { pieces, runs }: Content, each: Eac
   replica.kind('register').witness?.(new RegisterWrite(summary.stampMax, null))
   loadSeals(replica, blocks)
   if (summary.isScrubDue) replica.erasures.note()
-  const shortcuts = new Shortcuts(replica, summary.isTidy)
+  const shortcuts = new StartupShortcuts(replica, summary.isTidy)
   for (const piece of pieces) if (piece.type === 'scope' || piece.type === 'keys') shortcuts.addSorted(piece)
   const eachLater = watchingRemovals(log.names, shortcuts, each)
   for (const [key, value] of entries) eachLater(key, value)
@@ -180,7 +180,7 @@ function loadSeals({ signing }: Replica, blocks: readonly CellsPiece[]): void {
  * An image leaves out the entry of an expiry that the name's cells imply. If one of those cells is
  * removed, the omitted entry is passed first.
  */
-function watchingRemovals(names: Names, shortcuts: Shortcuts, each: Each): Each {
+function watchingRemovals(names: Names, shortcuts: StartupShortcuts, each: Each): Each {
   const implied = names.blocks.map(({ expiries }) => expiries?.map((expiry): Expire => expiry?.expire ?? null))
   const passed = new Set<string>()
   const beforeRemoval = (cellKey: string): void => {

@@ -7,9 +7,9 @@ import type { UnconfirmedWrites } from '../../protocol/lives/unconfirmed-writes.
 import type { Change } from '../../protocol/log/change.js'
 import { CellBlock } from '../../protocol/log/cells.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
-import { Texts } from '../../protocol/log/name-texts.js'
+import { NameTexts } from '../../protocol/log/name-texts.js'
 import { NameBlock, Names } from '../../protocol/log/names.js'
-import { blockRows } from '../../protocol/log/rows.js'
+import { blockRows } from '../../protocol/log/row-allocator.js'
 import { entriesOf, heldEntry } from '../../protocol/persistence/entries.js'
 import type { JournalWriter } from '../../protocol/persistence/writer.js'
 import type { Replica } from '../../protocol/replica/replica.js'
@@ -99,7 +99,7 @@ function copyOfNames(names: Names): Names {
   for (const block of names.cells.blocks) copy.cells.blocks.push(copyOfCells(block))
   for (const { first, texts, group, groups, twins } of names.blocks) {
     copy.blocks.push(Object.assign(new NameBlock(first, 0), {
-      texts: Object.assign(new Texts(), texts, { strings: texts.strings?.slice() ?? null }),
+      texts: Object.assign(new NameTexts(), texts, { strings: texts.strings?.slice() ?? null }),
       group,
       groups: groups?.slice() ?? null,
       twins: twins?.slice() ?? null

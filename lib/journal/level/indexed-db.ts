@@ -12,10 +12,19 @@ import { lifeOf } from '../../host/core/random-ids.js'
 import { journals } from '../../host/core/parts.js'
 import { GossipError, misuse, shown } from '../../base/errors.js'
 import type { Done, Journal } from '../../protocol/persistence/journal.js'
-import { databaseOf, keyRange, openDatabase, readRange, resultOf, storageError, transact, writableStore } from './databases.js'
-import { warnOfDeletion, type Database, type Store } from './databases.js'
+import {
+  databaseOf,
+  keyRange,
+  openDatabase,
+  readRange,
+  resultOf,
+  storageError,
+  transact,
+  writableStore
+} from './indexed-db-promises.js'
+import { warnOfDeletion, type Database, type Store } from './indexed-db-promises.js'
 import { openLevelJournal, type LevelDatabase, type LevelOperation } from './level-journal.js'
-import { watchPageCache } from './page-cache.js'
+import { watchPageCache } from './back-forward-cache.js'
 import { takeLock } from './page-lock.js'
 
 type Range = { gte: string; lt: string }

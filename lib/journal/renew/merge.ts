@@ -11,21 +11,21 @@ import { realTime } from '../../base/time.js'
 import { turnOf } from '../../base/turns.js'
 import { Export } from '../../host/store/export.js'
 import { Import } from '../../host/store/import.js'
-import { isHiddenKind } from '../../protocol/replica/listing.js'
+import { isHiddenKind } from '../../protocol/replica/name-visibility.js'
 import { incomingOf } from '../../protocol/lives/fork.js'
 import type { Author } from '../../protocol/log/author.js'
 import type { Change } from '../../protocol/log/change.js'
 import { isRefusal } from '../../protocol/replica/acceptance.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { dropPast } from '../../protocol/replica/sweep.js'
-import { lifted, offlineReplica, vast, type OfflineOptions } from './offline.js'
+import { lifted, offlineReplica, vast, type OfflineOptions } from './offline-replicas.js'
 import { refusal, type OldJournal } from './old-journal.js'
 import { Progress, type RenewOptions } from './options.js'
 
 /** The changes between two turns of the event loop. The target's lock is renewed by a timer. */
 const changesMax = 5_000
 
-export class Merge {
+export class JournalMerge {
   readonly #merged: Replica
 
   /** `options.limits` must have the hosts' `graceMs` and `skewMsMax`. */

@@ -15,7 +15,7 @@ import type { Name } from '../../protocol/log/names.js'
 import { isMarkerKind, unmarked } from '../../protocol/log/marker-names.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Progress } from './options.js'
-import { newAdd, RenewedValues } from './values.js'
+import { newAdd, RenewedValues } from './renewed-values.js'
 
 type Cell = Pick<Change, 'author' | 'seq' | 'part' | 'expire' | 'body'>
 

@@ -9,14 +9,14 @@ import { entriesOf } from '../../protocol/persistence/entries.js'
 import type { Source } from '../../protocol/persistence/journal.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { generationFactor } from '../../protocol/wire/generation.js'
-import { withHome } from '../home.js'
-import { remedyOf } from '../remedy.js'
-import { Merge } from './merge.js'
+import { withHome } from '../expand-home.js'
+import { remedyOf } from '../error-remedies.js'
+import { JournalMerge } from './merge.js'
 import { NewStore } from './new-store.js'
-import { offlineReplica } from './offline.js'
+import { offlineReplica } from './offline-replicas.js'
 import { checkOneNetwork, OldJournal } from './old-journal.js'
 import { checkRenewOptions, Progress, type Renewed, type RenewOptions } from './options.js'
-import { Target } from './target.js'
+import { TargetFolder } from './target-folder.js'
 
 export class Renewal {
   constructor(private readonly options: RenewOptions) {
@@ -29,7 +29,7 @@ export class Renewal {
       const journals = from.map((folder) => new OldJournal(folder))
       checkOneNetwork(journals)
       const to = withHome(this.options.to)
-      const target = await Target.open(to, from)
+      const target = await TargetFolder.open(to, from)
       return await this.#renew(journals, to, target).catch(async (error: unknown) => {
         await target.abandon()
         throw error
@@ -39,7 +39,7 @@ export class Renewal {
     }
   }
 
-  async #renew(journals: readonly OldJournal[], folder: string, target: Target): Promise<Renewed> {
+  async #renew(journals: readonly OldJournal[], folder: string, target: TargetFolder): Promise<Renewed> {
     const [first] = journals as [OldJournal]
     const { host = first.host, numbers, limits, now = Date.now, onProgress } = this.options
     const [generation, at] = [this.drawGeneration(), now()]
@@ -47,7 +47,10 @@ export class Renewal {
     const net = journals.find((journal) => journal.net !== undefined)?.net ?? undefined
     const store = new NewStore(offlineReplica({ ...common, limits, net, generation }))
     const { graceMs, skewMsMax } = store.replica.limits
-    const merge = new Merge({ ...common, limits: { graceMs, skewMsMax }, generation: first.generation ?? undefined }, onProgress)
+    const merge = new JournalMerge(
+      { ...common, limits: { graceMs, skewMsMax }, generation: first.generation ?? undefined },
+      onProgress
+    )
     const { log } = await merge.of(journals)
     store.fill(log, new Progress(onProgress, { step: 'build', folder, total: log.size }))
     await target.write(this.#sourceOf(store.replica, folder, journals))

@@ -9,15 +9,15 @@ import type { AnyEvents } from '../../host/bus/bus.js'
 import type { BasicStore } from '../../host/store/basic-store.js'
 import { createSmallStore } from '../../host/store/create-small.js'
 import type { Connection } from '../../transport/connection.js'
-import { pageAddress, pageSocket } from '../../transport/page.js'
+import { pageAddress, pageSocket } from '../../transport/browser-websocket.js'
 import { GossipNode } from '../node.js'
 import type { NodeOptions } from '../options.js'
 import type { Platform } from '../platform.js'
 import { checkNodeOptions, hostOf, nodeOf, onWake, splitParts, storeRules } from './page-node.js'
 import type { BrowserNodeOptions, BrowserStoreOptions, PageOptions } from './page-node.js'
-import { probe } from './probe.js'
+import { probe } from './link-probe.js'
 import { SmallNode } from './small-node.js'
-import { portConnection, type Port } from './tab.js'
+import { portConnection, type Port } from './shared-worker-link.js'
 
 /** Options of `createFullNode`: as in Node, but without `listen`, and with an opened journal. */
 export type FullNodeOptions = Omit<NodeOptions, 'listen' | keyof PageOptions> & PageOptions

@@ -4,7 +4,7 @@
 import { checkOptions, type Rules } from '../../base/option-rules.js'
 import type { Schema } from '../../base/schema.js'
 import { realTime } from '../../base/time.js'
-import { watchWakes } from '../../base/wake.js'
+import { watchWakes } from '../../base/wake-from-sleep.js'
 import { warn } from '../../base/warn.js'
 import { refuseGroup } from '../../host/core/group-part.js'
 import { coreRules, type CoreOptions } from '../../host/core/options.js'
@@ -13,7 +13,7 @@ import type { BasicStore } from '../../host/store/basic-store.js'
 import { nameRules, type NameOptions, type StoreOptions } from '../../host/store/options.js'
 import { newHost, type PageJournal } from '../../journal/level/indexed-db.js'
 import type { Journal } from '../../protocol/persistence/journal.js'
-import { dialSocket, pageAddress } from '../../transport/page.js'
+import { dialSocket, pageAddress } from '../../transport/browser-websocket.js'
 import { SmallNode } from './small-node.js'
 
 /** The option `journal`. Only a journal from the browser's `openJournal` has `host` and `parts`. */

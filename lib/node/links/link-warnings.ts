@@ -2,7 +2,7 @@
  * Passes a node's failed links to the rule of warnings, if the user has no listener for them.
  */
 import { warnOfDial, warnOfFailure, type Warning } from '../../base/failure-warnings.js'
-import { ownStream, rowOf, tooManyStreams } from '../../base/failures.js'
+import { ownStream, rowOf, tooManyStreams } from '../../base/connection-failures.js'
 import type { NodeEvents } from '../events.js'
 
 /** `core` is the host whose warnings are counted together. */

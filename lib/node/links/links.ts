@@ -13,10 +13,10 @@ import type { CloseReason, Link, LinkEnd, LinkMessage } from '../../protocol/dia
 import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
 import { BoundedMap } from '../../base/bounded-map.js'
 import type { GossipError } from '../../base/errors.js'
-import { nameInUse } from '../../base/failures.js'
+import { nameInUse } from '../../base/connection-failures.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
-import { turnAway } from '../../transport/turn-away.js'
+import { turnAway } from '../../transport/refuse-connection.js'
 import { DialAttempts } from './dial-attempts.js'
 import { explainBye, mismatchOf, RepeatFilter, type Mismatch } from './link-refusals.js'
 import type { NodeMesh } from '../mesh/members.js'
@@ -163,9 +163,9 @@ export class Links {
       case 'destroy':
         return action.connection.destroy()
       case 'send':
-        return this.open.get(action.link)?.port.send(action.message)
+        return this.open.get(action.link)?.extension.send(action.message)
       case 'probe':
-        return this.open.get(action.link)?.port.probe()
+        return this.open.get(action.link)?.extension.probe()
       case 'close':
         return this.#closeLink(action.link, action.reason)
       case 'expect':

@@ -19,7 +19,7 @@ export interface ClientListener {
   close(): void
 }
 
-export class Listening {
+export class NodeListening {
   /** Null in a page, which serves no clients. */
   clients: ClientListener | null = null
   private readonly listeners: Listener[] = []

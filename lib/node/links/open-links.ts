@@ -9,10 +9,16 @@ import type { Session } from '../../protocol/sync/session.js'
 import type { Connection } from '../../transport/connection.js'
 import { pipeFrames } from '../../protocol/wire/pipe.js'
 import type { Links } from './links.js'
-import { LinkPort } from './session-extension.js'
+import { LinkSessionExtension } from './session-extension.js'
 
 /** A draining link still sends the packets that are queued for its host, and then closes. */
-export type OpenLink = { link: Link; connection: Connection; port: LinkPort; session: Session; isDraining: boolean }
+export type OpenLink = {
+  link: Link
+  connection: Connection
+  extension: LinkSessionExtension
+  session: Session
+  isDraining: boolean
+}
 
 export class OpenLinks {
   readonly #all = new Map<Link, OpenLink>()
@@ -48,7 +54,7 @@ export class OpenLinks {
    */
   start(link: Link, connection: Connection): void {
     if (connection.host !== undefined) link.markProven()
-    const port = new LinkPort(link, this.links)
+    const extension = new LinkSessionExtension(link, this.links)
     const options = {
       id: connection.user ?? link.uri ?? link.address,
       host: connection.host ?? null,
@@ -57,15 +63,15 @@ export class OpenLinks {
       send: true,
       receive: true,
       delayMs: 0,
-      extension: port
+      extension
     }
     const { session, stream } = this.core.streams.beginLink(options, {
       onEnd: (error) => this.links.ended(link, { error, left: session.left, mirrored: session.mirrored }),
       onDone: () => this.#remove(link)
     })
-    port.attach(session)
+    extension.attach(session)
     session.sender.allowUnparsed()
-    this.#all.set(link, { link, connection, port, session, isDraining: false })
+    this.#all.set(link, { link, connection, extension, session, isDraining: false })
     pipeFrames(stream, connection, this.core.limits)
   }
 
@@ -117,6 +123,6 @@ export class OpenLinks {
     const open = this.#all.get(link)
     if (open === undefined) return
     this.#all.delete(link)
-    if (link.peer !== null) this.links.reportLost(link.peer.host, open.port.takeUnconfirmed())
+    if (link.peer !== null) this.links.reportLost(link.peer.host, open.extension.takeUnconfirmed())
   }
 }

@@ -8,7 +8,7 @@
 import { forwardingChannel } from '../../protocol/wire/client-messages.js'
 import type { Link, LinkMessage } from '../../protocol/dial/link.js'
 import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
-import { noPacketRight } from '../../base/failures.js'
+import { noPacketRight } from '../../base/connection-failures.js'
 import type { Peer } from '../../protocol/sync/peer.js'
 import type { Extension } from '../../protocol/sync/extensions.js'
 import type { Session } from '../../protocol/sync/session.js'
@@ -22,7 +22,7 @@ import type { Links } from './links.js'
  */
 const packetsPerPing = 100
 
-export class LinkPort implements Extension {
+export class LinkSessionExtension implements Extension {
   session: Session | null = null
   #host = ''
   /**

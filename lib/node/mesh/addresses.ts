@@ -5,7 +5,7 @@
  * same sort as an address that the user gave.
  */
 import { BlockList, isIP } from 'node:net'
-import { needsZone, withoutZone } from '../../transport/interfaces.js'
+import { needsZone, withoutZone } from '../../transport/network-interfaces.js'
 
 /** Where an IP address leads. */
 type Scope = 'loopback' | 'linkLocal' | 'private' | 'public'

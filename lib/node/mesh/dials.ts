@@ -1,7 +1,7 @@
 /**
- * Performs the dials that `Neighbours` decides on, and hands their connections to the node's links.
+ * Performs the dials that `NeighbourSelection` decides on, and hands their connections to the node's links.
  *
- * These dials cause no `backoff` or doubt: a member that does not answer is normal. `Unreachable`
+ * These dials cause no `backoff` or doubt: a member that does not answer is normal. `UnreachableMembers`
  * gets their failures, and finds the members that run nevertheless.
  */
 import { afterPatience } from '../../base/patience.js'
@@ -9,18 +9,18 @@ import type { Core } from '../../host/core/core.js'
 import type { DialInput } from '../../protocol/dial/actions.js'
 import type { Link } from '../../protocol/dial/link.js'
 import type { MemberStatus } from '../../host/members/member-list.js'
-import { Neighbours, type MemberDial } from './neighbours.js'
+import { NeighbourSelection, type MemberDial } from './neighbour-selection.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
 import type { Links } from '../links/links.js'
 import { DialPolicy } from './addresses.js'
-import { Unreachable } from './unreachable.js'
+import { UnreachableMembers } from './unreachable-members.js'
 import type { Transports } from '../links/transports.js'
 
 export class MeshDials {
-  readonly unreachable = new Unreachable()
+  readonly unreachable = new UnreachableMembers()
   readonly #policy = new DialPolicy()
-  readonly #neighbours: Neighbours
+  readonly #neighbours: NeighbourSelection
   /** The dials by member, until the hello. Calling the value aborts one. */
   readonly #running = new Map<string, () => void>()
   readonly #alarm: Alarm
@@ -32,7 +32,7 @@ export class MeshDials {
     private readonly transports: Transports,
     private readonly members: () => readonly MemberStatus[]
   ) {
-    this.#neighbours = new Neighbours(core.host, links.dial.random, core.time.now())
+    this.#neighbours = new NeighbourSelection(core.host, links.dial.random, core.time.now())
     this.#alarm = alarmOf(core.time, () => this.#dialDue(), true)
   }
 

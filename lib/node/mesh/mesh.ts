@@ -16,7 +16,7 @@ import type { Member, MemberUpdate, MeshContext, MeshProblem, NodeMesh } from '.
 import { isLocal, isWildcard, scopeOf, withZone } from './addresses.js'
 import { MeshDials } from './dials.js'
 import { OwnAddresses } from './own-addresses.js'
-import { LinkPort } from '../links/session-extension.js'
+import { LinkSessionExtension } from '../links/session-extension.js'
 
 /** The interval between two checks of the addresses. */
 const reviewMs = countMs
@@ -97,7 +97,7 @@ export class Mesh implements MemberNode, NodeMesh {
   }
 
   addressOf({ extension }: Session): string | null {
-    if (!(extension instanceof LinkPort)) return null
+    if (!(extension instanceof LinkSessionExtension)) return null
     const address = this.context.links.open.get(extension.link)?.connection.remoteAddress ?? extension.link.address
     return address === null ? null : isToken(address) ? address.replace(/^::ffff:(?=.*\.)/, '') : 'unknown'
   }

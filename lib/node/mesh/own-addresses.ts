@@ -5,7 +5,7 @@
  * interface of this machine, and if the node listens in its family.
  */
 import { BoundedMap } from '../../base/bounded-map.js'
-import { interfaceAddresses, withoutZone } from '../../transport/interfaces.js'
+import { interfaceAddresses, withoutZone } from '../../transport/network-interfaces.js'
 import { scopeOf } from './addresses.js'
 
 /** Above this many seen addresses, the oldest is evicted. */

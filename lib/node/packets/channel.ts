@@ -2,7 +2,7 @@
  * Implements channels, which keep the packets of one part of a program apart from all others.
  */
 import { Emitter, type Events } from '../../base/emitter.js'
-import { EventNames } from '../../base/event-names.js'
+import { EventNameCheck } from '../../base/event-name-check.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Json } from '../../base/json.js'
 import { isServerName } from '../../protocol/log/server-names.js'
@@ -32,7 +32,7 @@ export type ChannelEvents = Events & {
   lost: [host: string, packet: Json, sent: boolean]
 }
 
-const channelEvents = /* @__PURE__ */ new EventNames<ChannelEvents>(
+const channelEvents = /* @__PURE__ */ new EventNameCheck<ChannelEvents>(
   'a channel',
   { message: true, drain: true, lost: true, error: true }
 )

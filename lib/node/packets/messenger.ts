@@ -13,7 +13,7 @@ import { nodeEvents, type NodeEvents } from '../events.js'
 import type { Links } from '../links/links.js'
 import type { Platform } from '../platform.js'
 import type { PacketQueues } from './packet-queues.js'
-import type { Answerer, AskOptions, Questions } from './questions.js'
+import type { Answerer, AskOptions, PendingQuestions } from './pending-questions.js'
 
 export abstract class Messenger extends Emitter<NodeEvents> {
   /** @internal */
@@ -23,7 +23,7 @@ export abstract class Messenger extends Emitter<NodeEvents> {
   /** @internal */
   abstract readonly packets: PacketQueues
   /** @internal */
-  protected abstract readonly questions: Questions
+  protected abstract readonly questions: PendingQuestions
   /** @internal The result of `close`; null while the node is open. */
   closing: Promise<void> | null = null
   private readonly channels = new Map<string, Channel>()

@@ -6,7 +6,7 @@ import { GossipError, shown } from '../../base/errors.js'
 import { call, checkOptions } from '../../base/option-rules.js'
 import { modeIn } from '../rows/owner.js'
 import type { Row } from '../rows/row.js'
-import { logStart, type Tables } from '../sql/tables.js'
+import { logStart, type RoomTables } from '../sql/room-tables.js'
 import type { PostgresStorage } from '../storage.js'
 import { checkEnds, copyErrorOf, withTables, type CopyOptions } from './copying.js'
 import { StoppedFolder } from './stopped-folder.js'
@@ -36,7 +36,7 @@ export async function copyToPostgres(folder: string, storage: PostgresStorage, o
   }
 }
 
-async function copyRoom(tables: Tables, name: string, entries: ReadonlyMap<string, string>): Promise<void> {
+async function copyRoom(tables: RoomTables, name: string, entries: ReadonlyMap<string, string>): Promise<void> {
   const bodies = rowsOf(entries, Date.now())
   const appendId = hashOf(entries)
   if (bodies[0] === undefined) return tables.create(name)

@@ -18,7 +18,7 @@ import { journalsInFolder } from '../../rooms/storage/folder.js'
 import { RoomIndex } from '../../rooms/storage/room-index.js'
 import { modeIn } from '../rows/owner.js'
 import type { Row } from '../rows/row.js'
-import { logStart, type Tables } from '../sql/tables.js'
+import { logStart, type RoomTables } from '../sql/room-tables.js'
 import type { PostgresStorage } from '../storage.js'
 import { checkEnds, copyErrorOf, withTables, type CopyOptions } from './copying.js'
 import { entriesOf } from './to-entries.js'
@@ -68,7 +68,7 @@ function checkUnused(folder: string, canHaveRooms: boolean): void {
   throw new GossipError('ERR_JOURNAL', `${folder} has a journal or rooms already; they are unchanged. Choose a new folder.`)
 }
 
-async function writeDraft(tables: Tables, draft: string, options: CopyFromOptions): Promise<number> {
+async function writeDraft(tables: RoomTables, draft: string, options: CopyFromOptions): Promise<number> {
   const index = await RoomIndex.open(journalsInFolder(draft, { durable: 'sync' }))
   try {
     return await copyRooms(tables, index, options)
@@ -77,7 +77,7 @@ async function writeDraft(tables: Tables, draft: string, options: CopyFromOption
   }
 }
 
-async function copyRooms(tables: Tables, index: RoomIndex, { host, onProgress }: CopyFromOptions): Promise<number> {
+async function copyRooms(tables: RoomTables, index: RoomIndex, { host, onProgress }: CopyFromOptions): Promise<number> {
   const total = await tables.count()
   const ownerFor = ownersOf(host)
   let done = 0

@@ -3,7 +3,7 @@
  */
 import { GossipError, isGossipError, misuse } from '../../base/errors.js'
 import { hasCalls } from '../../base/option-rules.js'
-import { Tables } from '../sql/tables.js'
+import { RoomTables } from '../sql/room-tables.js'
 import type { PostgresStorage } from '../storage.js'
 
 /** The options of `copyToPostgres`. */
@@ -23,11 +23,11 @@ export function checkEnds(folder: string, storage: PostgresStorage): void {
 export async function withTables<Result>(
   storage: PostgresStorage,
   canCreate: boolean,
-  work: (tables: Tables) => Promise<Result>
+  work: (tables: RoomTables) => Promise<Result>
 ): Promise<Result> {
   const database = await storage.connect(canCreate)
   try {
-    return await work(new Tables(database, storage.settings.checksClock))
+    return await work(new RoomTables(database, storage.settings.checksClock))
   } finally {
     await database.close()
   }

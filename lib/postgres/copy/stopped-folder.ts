@@ -7,8 +7,8 @@ import { unescape } from 'node:querystring'
 import { GossipError, shown } from '../../base/errors.js'
 import { Folder } from '../../journal/file/folder.js'
 import { holderOf } from '../../journal/file/lock.js'
-import { checkFormat, scanFile } from '../../journal/file/reading.js'
-import { Snapshot } from '../../journal/file/snapshot.js'
+import { checkFormat, scanFile } from '../../journal/file/read-records.js'
+import { ReadOnlySnapshot } from '../../journal/file/read-only-snapshot.js'
 import { isRoomName } from '../../rooms/options.js'
 import { fileOf } from '../../rooms/storage/folder.js'
 import { readRows } from '../../rooms/storage/index-entries.js'
@@ -21,7 +21,7 @@ export class StoppedFolder {
 
   /** @throws GossipError `ERR_LOCKED` if the host runs, `ERR_JOURNAL` if the folder has no rooms, or `ERR_DISK`. */
   constructor(private readonly path: string) {
-    const index = new Snapshot(path)
+    const index = new ReadOnlySnapshot(path)
     try {
       this.#stampAtStart = this.#stamp()
       const rows = readRows(index)

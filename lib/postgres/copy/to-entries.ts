@@ -3,11 +3,11 @@
  * the cells that others supersede.
  */
 import { atOnce } from '../../base/slices.js'
-import { offlineReplica } from '../../journal/renew/offline.js'
+import { offlineReplica } from '../../journal/renew/offline-replicas.js'
 import { lastOf, readTimeline, type TimelineJson } from '../../protocol/lives/timeline.js'
 import { SeqSet } from '../../protocol/log/seq-set.js'
 import { buildRaw, type RawCell } from '../../protocol/persistence/raw-entries.js'
-import { Expiries } from '../rows/expiries.js'
+import { LineExpiries } from '../rows/expiries.js'
 import { fieldsOf, type Claim, type Row } from '../rows/row.js'
 
 /** Returns a journal of `owner` that begins a new life. */
@@ -18,7 +18,7 @@ export function entriesOf(rows: readonly Row[], owner: string, life: string): Ma
 /** Returns the last line of each cell whose name is not over. */
 function cellsOf(rows: readonly Row[]): RawCell[] {
   const { lifetimes } = offlineReplica({ host: 'copy', limits: rows.findLast(({ expiry }) => expiry !== undefined)?.expiry })
-  const expiries = new Expiries(lifetimes)
+  const expiries = new LineExpiries(lifetimes)
   atOnce(expiries.fold(rows))
   const cells = new Map<string, RawCell>()
   for (const { kind, author, seal, lines } of rows.flatMap(({ runs }) => runs)) {

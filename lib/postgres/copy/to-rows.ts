@@ -5,7 +5,7 @@ import { limits } from '../../base/limits.js'
 import { latest, type Expire } from '../../protocol/log/expire-time.js'
 import { readRaw, type RawCell } from '../../protocol/persistence/raw-entries.js'
 import { ownerOf as identityOf } from '../../protocol/signed/identity.js'
-import { expiresByName } from '../../protocol/signed/rules.js'
+import { expiresByName } from '../../protocol/signed/content-rules.js'
 import { keyOf, lineText, RowBuilder, type RunHead } from '../rows/row.js'
 
 /** Returns the JSON of the rows; none for an empty room. */

@@ -13,7 +13,7 @@ import { fieldsOf, keyOf, type Line, type Row } from './row.js'
 
 export type Use = { readonly kind: string; readonly text: string; readonly beganAt: number; end: Expire }
 
-export class Expiries {
+export class LineExpiries {
   /** The latest use of each name that may have an expiry. */
   readonly uses = new Map<string, Use>()
   readonly #useOfLine = new Map<Line, Use>()

@@ -10,7 +10,7 @@ import type { StoredState } from './stored-state.js'
 import { ownerOf } from './owner.js'
 import { keyOf, lineText, RowBuilder, type Claim, type Extension, type RowHead, type Run, type RunHead } from './row.js'
 
-export class Packer {
+export class RowPacker {
   /** Whether this server has emitted an event in the room. */
   hasEmitted = false
   readonly owner: string

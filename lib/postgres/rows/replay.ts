@@ -13,7 +13,7 @@ import { latest, type Expire } from '../../protocol/log/expire-time.js'
 import type { Outcome } from '../../protocol/replica/acceptance.js'
 import type { Incoming, Repairs } from '../../protocol/replica/incoming.js'
 import type { Replica } from '../../protocol/replica/replica.js'
-import { Expiries, type Use } from './expiries.js'
+import { LineExpiries, type Use } from './expiries.js'
 import type { StoredState } from './stored-state.js'
 import { fieldsOf, keyOf, type Claim, type Line, type Row, type Run } from './row.js'
 
@@ -30,11 +30,11 @@ const misfits: ReadonlySet<Outcome> = new Set(['name', 'part', 'body', 'right'])
 
 const replacing: Repairs = { wins: () => true, answerForged: () => false }
 
-export class Replay {
-  readonly #expiries: Expiries
+export class RowReplay {
+  readonly #expiries: LineExpiries
 
   constructor(private readonly replica: Replica, private readonly stored: StoredState) {
-    this.#expiries = new Expiries(replica.lifetimes)
+    this.#expiries = new LineExpiries(replica.lifetimes)
   }
 
   /** Call it once. It throws if this server cannot hold a change. */

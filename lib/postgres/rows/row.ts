@@ -20,7 +20,7 @@ export type RunHead = {
   kind: string
   timeline?: TimelineJson | undefined
   seal?: SealField | undefined
-  /** Set if a compaction has copied the run (carried.ts): until when later ones copy it too. */
+  /** Set if a compaction has copied the run (compaction-carry-over.ts): until when later ones copy it too. */
   carriedUntil?: number | undefined
 }
 

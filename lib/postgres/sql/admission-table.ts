@@ -2,7 +2,7 @@
  * Keeps admissions in the table `admissions` of the rooms' database. Its primary key decides between
  * servers that append at once.
  */
-import type { SharedList } from '../../rooms/storage/shared.js'
+import type { SharedList } from '../../rooms/storage/shared-storage.js'
 import type { Database } from './database.js'
 
 /** Records in one answer, so that a long list meets no timeout. */

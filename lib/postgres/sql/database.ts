@@ -5,7 +5,7 @@ import { GossipError } from '../../base/errors.js'
 import { ignore } from '../../base/pull.js'
 import { realTime } from '../../base/time.js'
 import { failureOf, stateOf } from './failures.js'
-import { prepare } from './install.js'
+import { prepare } from './install-schema.js'
 import { labelOf, openPool, type OpenPool, type Source } from './pools.js'
 
 /**

@@ -13,7 +13,7 @@
 /** Raise it only for a change that older servers would misread, as of rows (`rows/row.ts`). They then stop. */
 export const schemaVersion = 1
 
-/** Raise it with any change of this file's SQL, and never lower it. `install.ts` says what a revision may change. */
+/** Raise it with any change of this file's SQL, and never lower it. `install-schema.ts` says what a revision may change. */
 export const schemaRevision = 2
 
 /** `s` is the schema's name in quotes, here and below. */

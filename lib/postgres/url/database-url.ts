@@ -3,7 +3,7 @@
  */
 import { misuse } from '../../base/errors.js'
 import { warn } from '../../base/warn.js'
-import { doubtsAbout } from './doubts.js'
+import { doubtsAbout } from './ambiguities.js'
 import { readTlsOptions, type TlsOptions } from './tls-files.js'
 import { tlsModeOf, tlsParameters, tlsTrialsOf, type Query, type TlsMode } from './tls-mode.js'
 

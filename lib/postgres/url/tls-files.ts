@@ -3,8 +3,8 @@
  */
 import { existsSync, readFileSync } from 'node:fs'
 import { GossipError } from '../../base/errors.js'
-import { withHome } from '../../journal/home.js'
-import { crypto } from '../../transport/builtin.js'
+import { withHome } from '../../journal/expand-home.js'
+import { crypto } from '../../transport/lazy-builtins.js'
 import { adviceOn, pemOf } from '../../transport/pem.js'
 import type { Query, TlsMode } from './tls-mode.js'
 

@@ -13,9 +13,9 @@ import type { Change } from '../../protocol/log/change.js'
 import type { Sum } from '../../protocol/log/hash-lanes.js'
 import type { Log } from '../../protocol/log/log.js'
 import type { Seq } from '../../protocol/log/seq-set.js'
-import { anchorKind } from '../../protocol/replica/listing.js'
+import { anchorKind } from '../../protocol/replica/name-visibility.js'
 import type { Replica } from '../../protocol/replica/replica.js'
-import { isLadder, type Ladder } from './ladder.js'
+import { isLadder, type Ladder } from './expiry-ladder.js'
 
 /** The name of all anchors. */
 export const anchorName = '_'

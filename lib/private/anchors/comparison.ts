@@ -5,8 +5,8 @@ import type { Seq } from '../../protocol/log/seq-set.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { anchorsIn, lowLaneOf, type Anchor, type Base, type Holdings, type Sums } from './anchor.js'
 import { minuteMs, type ContentSums } from './content-sums.js'
-import { commonMinuteOf, sumAt, type Ladder } from './ladder.js'
-import { Mark } from './mark.js'
+import { commonMinuteOf, sumAt, type Ladder } from './expiry-ladder.js'
+import { LastWritesMark } from './last-writes-mark.js'
 
 /** `lasting` leaves out the names that end within this many hours. It is compared only until then. */
 const lastingHours = 24
@@ -18,7 +18,7 @@ const lastingHours = 24
 export type Difference = { readonly residue: number; readonly isInExpiring: boolean }
 
 export class AnchorComparison {
-  readonly mark: Mark
+  readonly mark: LastWritesMark
   readonly anchors: readonly Anchor[]
   readonly own: Anchor | undefined
   /** The anchors with this host's mark. */
@@ -32,7 +32,7 @@ export class AnchorComparison {
   /** `sums` must have counted all. Read the result before the log changes. */
   constructor(private readonly replica: Replica, private readonly sums: ContentSums) {
     const anchors = anchorsIn(replica.log)
-    this.mark = new Mark(replica, anchors)
+    this.mark = new LastWritesMark(replica, anchors)
     this.anchors = [...anchors.values()]
     this.own = anchors.get(replica.own)
     this.comparable = this.anchors.filter(({ mark }) => mark === this.mark.text)

@@ -12,10 +12,10 @@ import type { LogChecksums } from '../../protocol/log/log.js'
 import { unmarked } from '../../protocol/log/marker-names.js'
 import type { Expiry } from '../../protocol/log/name-expiry.js'
 import type { Name } from '../../protocol/log/names.js'
-import { isHiddenKind } from '../../protocol/replica/listing.js'
+import { isHiddenKind } from '../../protocol/replica/name-visibility.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { textOf, type Holdings } from './anchor.js'
-import { ladderOf, type Ladder } from './ladder.js'
+import { ladderOf, type Ladder } from './expiry-ladder.js'
 
 export const minuteMs = 60_000
 

@@ -7,7 +7,7 @@
  * the same names meanwhile.
  */
 import type { Seq } from '../../protocol/log/seq-set.js'
-import { isHiddenKind } from '../../protocol/replica/listing.js'
+import { isHiddenKind } from '../../protocol/replica/name-visibility.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { Parsed } from '../../protocol/wire/parse.js'
 import { anchorsIn, textOf, type Base } from './anchor.js'

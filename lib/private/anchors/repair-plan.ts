@@ -4,7 +4,7 @@
  */
 import { minuteOf, type Anchor, type Notes } from './anchor.js'
 import type { AnchorComparison } from './comparison.js'
-import type { Scope } from './exchange.js'
+import type { Scope } from './repair-exchange.js'
 import type { Estimate } from './offline-writes.js'
 
 /** A difference that may be none causes an exchange after so many visits without a match. */

@@ -27,7 +27,7 @@ import { Checksums } from './checksums.js'
 import { HashTree, type Item, type RootChecksum } from './hash-tree.js'
 import type { NameHash } from './name-hash.js'
 import { NameAnswers, NameQuestions } from './name-questions.js'
-import { cut, opening, Reply, scanRestMs, type Kept } from './reply.js'
+import { cut, opening, AuditReply, scanRestMs, type Kept } from './reply.js'
 import { ChecksumComparison } from './checksum-comparison.js'
 
 export class Audit {
@@ -39,7 +39,7 @@ export class Audit {
   private tree: HashTree | null = null
   private readonly verdict: ChecksumComparison
   /** The reply that is being computed (null if there is none), and the time of its next step. */
-  #replying: ReturnType<Reply['compare']> | null = null
+  #replying: ReturnType<AuditReply['compare']> | null = null
   #scanAt = -Infinity
   /** State of the last reply, kept while the two hosts differ. */
   private kept: Kept | null = null
@@ -171,7 +171,7 @@ export class Audit {
       if (from > 0) this.#end(now)
     } else if (tree !== null) {
       const compared = new HashTree(tree.checksums, salt, bodies, checksums.quietMark(now, comparison.receivedAt))
-      this.#replying ??= new Reply(message, compared, session.replica.limits, this.kept).compare(session, checksums)
+      this.#replying ??= new AuditReply(message, compared, session.replica.limits, this.kept).compare(session, checksums)
     }
   }
 
@@ -275,7 +275,7 @@ export class Audit {
   }
 
   /** Returns the message to send for a reply, and queues the changes that the peer lacks. */
-  private send({ message, items, sendsAll }: Reply, now: number): Message | null {
+  private send({ message, items, sendsAll }: AuditReply, now: number): Message | null {
     const { session } = this
     const { n, p, q, d = 0 } = message
     if (d > 0) this.#differ(d)

@@ -50,7 +50,7 @@ export type Kept = {
   hugeCount: number
 }
 
-export class Reply {
+export class AuditReply {
   readonly kept: Kept
   /** Number of positions that differ, not counting those with a refused change. */
   #found = 0
@@ -73,7 +73,7 @@ export class Reply {
    * Compares the subtrees in the question. Yields after each scan step, and while another session
    * is scanning.
    */
-  *compare(session: Session, checksums: Checksums): Generator<void, Reply, undefined> {
+  *compare(session: Session, checksums: Checksums): Generator<void, AuditReply, undefined> {
     // Values can be compared only after all of them are counted.
     const addresses = this.question.bodies && !checksums.embodiesAll ? [] : this.#compareTree()
     if (addresses.length === 0) return this

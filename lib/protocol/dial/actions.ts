@@ -36,7 +36,7 @@ export type DialInput<Connection = unknown> =
   | { type: 'dialSkipped'; attempt: DialAttempt }
   /** The mesh has dialled a member. The result is `open`. Another host's hello closes the link. */
   | { type: 'memberDialled'; host: string; uri: string; connection: Connection }
-  /** Keep a member as if a crowded name had led to it (`crowded-names.ts`). It tells `uris`. */
+  /** Keep a member as if a crowded name had led to it (`crowded-dns-names.ts`). It tells `uris`. */
   | { type: 'memberNeeded'; host: string; uris: readonly string[] }
   /** A member is there, at `uris`. It is new, is back, has moved, or was just kept by the user. */
   | { type: 'memberThere'; host: string; uris: readonly string[] }

@@ -5,15 +5,15 @@
  * by `connect` or `keep`. The node dials a kept host whenever it has no link.
  *
  * `handle(input, now)` is the only entry that changes the state. It returns actions for the caller
- * to perform. `Dialler` schedules the dials, and one `Pair` for each host chooses among its links.
+ * to perform. `DialScheduler` schedules the dials, and one `Pair` for each host chooses among its links.
  */
 import { isGossipError, type GossipErrorCode } from '../../base/errors.js'
 import type { Limits } from '../../base/limits.js'
 import type { DialAction, DialInput } from './actions.js'
-import { Dialler } from './dialler.js'
+import { DialScheduler } from './dial-scheduler.js'
 import { InboundLimits } from './inbound-limits.js'
 import { Link, type LinkEnd, type LinkMessage, type PeerIdentity } from './link.js'
-import { Pair } from './pair.js'
+import { Pair } from './duplicate-links.js'
 import type { DialAttempt } from './target.js'
 
 export type DialOptions = { host: string; limits: Limits; random: () => number; advertise?: readonly string[] | null | undefined }
@@ -49,7 +49,7 @@ export class Dial<Connection = unknown> {
   #isClosed = false
   // These are `private` instead of `#`, because tests replace them to plant bugs.
   private readonly pairs = new Map<string, Pair>()
-  private readonly dialler: Dialler
+  private readonly scheduler: DialScheduler
   private choiceCount = 0
 
   constructor({ host, limits, random, advertise = null }: DialOptions) {
@@ -57,7 +57,7 @@ export class Dial<Connection = unknown> {
     this.host = host
     this.limits = limits
     this.random = random
-    this.dialler = new Dialler(this)
+    this.scheduler = new DialScheduler(this)
     this.#inbound = new InboundLimits(limits)
   }
 
@@ -68,20 +68,20 @@ export class Dial<Connection = unknown> {
   /** Applies an input. Returns the actions to perform, in order, before the next input. */
   handle(input: DialInput<Connection>, now: number): DialAction<Connection>[] {
     this.#apply(input, now)
-    this.dialler.dialDue(now)
+    this.scheduler.dialDue(now)
     return this.#actions.splice(0)
   }
 
   /** When the next `tick` input is due. */
   get deadlineAt(): number {
-    let at = this.dialler.deadlineAt
+    let at = this.scheduler.deadlineAt
     for (const pair of this.pairs.values()) at = Math.min(at, pair.deadlineAt)
     return at
   }
 
   /** Whether `outboundMax` hosts and addresses are kept. */
   get isFull(): boolean {
-    return this.dialler.isFull
+    return this.scheduler.isFull
   }
 
   /** The number of hosts whose link this node has dialled. */
@@ -92,58 +92,58 @@ export class Dial<Connection = unknown> {
   /** The number of further links that fit under `peersMax`. Each kept host has a reserved one. */
   get space(): number {
     const meshLinks = [...this.pairs.values()].filter(({ host, chosen }) => chosen?.member != null && !this.keeps(host))
-    return this.limits.peersMax - this.#inbound.size - this.dialler.outboundCount - meshLinks.length
+    return this.limits.peersMax - this.#inbound.size - this.scheduler.outboundCount - meshLinks.length
   }
 
   /** Whether a dial has not connected yet. */
   get isDialling(): boolean {
-    return this.dialler.isDialling
+    return this.scheduler.isDialling
   }
 
   /** Returns the other hosts and addresses that are dialled and have no link, and whether a kept one is being dialled now. */
   unlinked(): { hostOrUri: string; isDialling: boolean }[] {
-    return [...this.dialler.targets.all]
+    return [...this.scheduler.targets.all]
       .filter(({ name, isSeeker, foreignAddresses }) => !isSeeker && foreignAddresses.length > 0 && !this.pairs.has(name))
       .map(({ name, isDialling, hasLeft }) => ({ hostOrUri: name, isDialling: isDialling && !hasLeft }))
   }
 
   keeps(host: string): boolean {
-    return this.dialler.targets.kept(host) !== undefined
+    return this.scheduler.targets.kept(host) !== undefined
   }
 
   /** Whether a host was kept until it closed with `leave`. */
   hasLeft(host: string): boolean {
-    return this.dialler.targets.of(host)?.hasLeft === true
+    return this.scheduler.targets.of(host)?.hasLeft === true
   }
 
   /** Whether a host is kept only because a name of several hosts has led to it. */
   keepsByService(host: string): boolean {
-    return this.dialler.keepsByService(host)
+    return this.scheduler.keepsByService(host)
   }
 
   /** Whether the input `memberNeeded` can keep a further host. */
   get canKeepMember(): boolean {
-    return this.dialler.crowded.names.length > 0 && !this.isFull
+    return this.scheduler.crowded.names.length > 0 && !this.isFull
   }
 
   /** Whether one of these addresses is already kept. */
   keepsAddress(uris: readonly string[]): boolean {
-    return this.dialler.targets.at(uris) !== undefined
+    return this.scheduler.targets.at(uris) !== undefined
   }
 
   /** Whether a host is connected or kept, or was kept until it closed with `leave`. */
   knows(host: string): boolean {
-    return this.#reported.has(host) || this.dialler.targets.of(host) !== undefined
+    return this.#reported.has(host) || this.scheduler.targets.of(host) !== undefined
   }
 
   /** Returns the hosts that are connected or kept. */
   hosts(): string[] {
-    return [...new Set([...this.#reported.keys(), ...this.dialler.targets.keptHosts()])]
+    return [...new Set([...this.#reported.keys(), ...this.scheduler.targets.keptHosts()])]
   }
 
   /** Returns the addresses at which a kept host is dialled. */
   addresses(host: string): string[] {
-    return this.dialler.targets.kept(host)?.addresses ?? []
+    return this.scheduler.targets.kept(host)?.addresses ?? []
   }
 
   /** Returns the link that is in use for a host. `Pair` chooses it if there are several. */
@@ -163,7 +163,7 @@ export class Dial<Connection = unknown> {
    * `dialSkipped`.
    */
   resolvedToTry(attempt: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
-    return this.dialler.resolvedToTry(attempt, resolvedUris)
+    return this.scheduler.resolvedToTry(attempt, resolvedUris)
   }
 
   /** For the classes in this folder: adds an action to the result of the running `handle`. */
@@ -180,7 +180,7 @@ export class Dial<Connection = unknown> {
     return (this.choiceCount += 1)
   }
 
-  /** For `Dialler`, after a host stops being kept: reports `disconnected` if it has no link. */
+  /** For `DialScheduler`, after a host stops being kept: reports `disconnected` if it has no link. */
   reportIfAway(host: string): void {
     if (this.#reported.get(host) === null) this.#reportDisconnected(host, null)
   }
@@ -188,7 +188,7 @@ export class Dial<Connection = unknown> {
   #apply(input: DialInput<Connection>, now: number): void {
     switch (input.type) {
       case 'connect':
-        return this.dialler.connect(input.uris, now)
+        return this.scheduler.connect(input.uris, now)
       case 'keep':
         return this.#keep(input.host, input.isKept, now)
       case 'disconnect':
@@ -202,9 +202,9 @@ export class Dial<Connection = unknown> {
       case 'dialled':
         return this.#dialled(input.attempt, input.connection, input.resolved)
       case 'dialFailed':
-        return this.dialler.failed(input.attempt, input.error, now)
+        return this.scheduler.failed(input.attempt, input.error, now)
       case 'dialSkipped':
-        return this.dialler.skipped(input.attempt, now)
+        return this.scheduler.skipped(input.attempt, now)
       case 'hello':
         return this.#hello(input.link, input.peer, now)
       case 'message':
@@ -227,12 +227,12 @@ export class Dial<Connection = unknown> {
   #applyOfMesh(input: Extract<DialInput<Connection>, { type: `member${string}` }>, now: number): void {
     if (input.type === 'memberDialled') this.#memberDialled(input)
     else if (input.type === 'memberNeeded') this.#memberNeeded(input.host, input.uris, now)
-    else if (input.type === 'memberThere') this.dialler.memberThere(input.host, input.uris, now)
+    else if (input.type === 'memberThere') this.scheduler.memberThere(input.host, input.uris, now)
     else this.#memberLeft(input.host, input.uris)
   }
 
   #keep(host: string, isKept: boolean, now: number): void {
-    const { targets } = this.dialler
+    const { targets } = this.scheduler
     const known = targets.of(host)
     if (isKept) {
       targets.markBack(known)
@@ -243,7 +243,7 @@ export class Dial<Connection = unknown> {
       // with the addresses in that message.
       if (link !== null) target.setAdvertised(link.uri === null ? [] : [link.uri])
     } else if (known !== undefined) {
-      this.dialler.abandon(known)
+      this.scheduler.abandon(known)
     }
     const pair = this.pairs.get(host)
     pair?.resend()
@@ -251,8 +251,8 @@ export class Dial<Connection = unknown> {
   }
 
   #disconnect(hostOrUri: string, now: number): void {
-    const targets = this.dialler.targets.matching(hostOrUri)
-    for (const target of targets) this.dialler.abandon(target)
+    const targets = this.scheduler.targets.matching(hostOrUri)
+    for (const target of targets) this.scheduler.abandon(target)
     for (const host of new Set([hostOrUri, ...targets.map((target) => target.host)])) {
       const pair = host === null ? undefined : this.pairs.get(host)
       pair?.close('close')
@@ -262,7 +262,7 @@ export class Dial<Connection = unknown> {
 
   #close(owed: readonly string[]): void {
     this.#isClosed = true
-    this.dialler.close(owed)
+    this.scheduler.close(owed)
   }
 
   #accepted(connection: Connection, address: string | null, now: number): void {
@@ -276,7 +276,7 @@ export class Dial<Connection = unknown> {
 
   #dialled(attempt: DialAttempt, connection: Connection, resolved: string | null): void {
     const link = this.createLink(attempt.uri, null, resolved)
-    this.request(this.dialler.dialled(attempt, link) ? { type: 'open', link, connection } : { type: 'destroy', connection })
+    this.request(this.scheduler.dialled(attempt, link) ? { type: 'open', link, connection } : { type: 'destroy', connection })
   }
 
   #memberDialled({ host, uri, connection }: Extract<DialInput<Connection>, { type: 'memberDialled' }>): void {
@@ -286,13 +286,13 @@ export class Dial<Connection = unknown> {
 
   #memberNeeded(host: string, uris: readonly string[], now: number): void {
     if (this.keeps(host) || !this.canKeepMember) return
-    this.dialler.keepMember(host, uris, now)
+    this.scheduler.keepMember(host, uris, now)
     this.pairs.get(host)?.resend()
   }
 
   /** The host may be kept by name, or by an address at which it has never answered this node. */
   #memberLeft(host: string, uris: readonly string[]): void {
-    const { targets } = this.dialler
+    const { targets } = this.scheduler
     for (const target of targets.all) {
       const isHost = target.host === null ? !target.isSeeker && uris.some((uri) => target.uris.has(uri)) : target.host === host
       if (isHost && !target.hasLeft) targets.markLeft(target)
@@ -307,10 +307,10 @@ export class Dial<Connection = unknown> {
 
   #hello(link: Link, peer: PeerIdentity, now: number): void {
     this.#inbound.countHello(link)
-    const isUnwanted = (link.member ?? peer.host) !== peer.host || this.dialler.declines(link, peer, now)
+    const isUnwanted = (link.member ?? peer.host) !== peer.host || this.scheduler.declines(link, peer, now)
     if (isUnwanted) return this.request({ type: 'close', link, reason: 'unkept' })
     link.identify(peer)
-    this.dialler.hello(link, peer, now)
+    this.scheduler.hello(link, peer, now)
     const pair = this.pairs.get(peer.host) ?? new Pair(this, peer.host)
     this.pairs.set(peer.host, pair)
     pair.add(link, now)
@@ -332,30 +332,30 @@ export class Dial<Connection = unknown> {
     const pair = this.#pairOf(link)
     if (pair?.chosen !== link) return
     pair.setSilent(isSilent)
-    if (isSilent) this.dialler.seekSoon(now)
+    if (isSilent) this.scheduler.seekSoon(now)
   }
 
   #ended(link: Link, end: LinkEnd, now: number): void {
     const { error } = end
     this.#inbound.delete(link)
     if (isGossipError(error) && faults.has(error.code)) this.#inbound.countFault(link.address, now)
-    this.dialler.ended(link, end, now)
+    this.scheduler.ended(link, end, now)
     if (link.peer !== null) this.peerLinkEnded(link, link.peer.host, end, now)
   }
 
   /** Handles the end of a link whose hello had arrived. */
   private peerLinkEnded(link: Link, host: string, { left, error }: LinkEnd, now: number): void {
     const pair = this.pairs.get(host)
-    const target = this.dialler.targets.kept(host)
+    const target = this.scheduler.targets.kept(host)
     const wasChosen = pair?.chosen === link
     target?.lowerBackoff(wasChosen ? now - link.chosenAt : null, this.limits.stableMs, error)
     const hasLeft = left && (pair?.believesLeave(link) ?? true)
     pair?.remove(link, now)
     if (hasLeft && target !== undefined) {
-      this.dialler.targets.markLeft(target)
+      this.scheduler.targets.markLeft(target)
       target.postpone(now)
     }
-    if (wasChosen) this.dialler.seekSoon(now)
+    if (wasChosen) this.scheduler.seekSoon(now)
     if (pair !== undefined) this.#review(pair, error, now)
   }
 
@@ -364,8 +364,8 @@ export class Dial<Connection = unknown> {
    * first dials may fail.
    */
   #wake(now: number): void {
-    for (const target of this.dialler.targets.all) target.backoff.reset()
-    this.dialler.dialSoon(now)
+    for (const target of this.scheduler.targets.all) target.backoff.reset()
+    this.scheduler.dialSoon(now)
   }
 
   #tick(now: number): void {
@@ -373,7 +373,7 @@ export class Dial<Connection = unknown> {
       pair.tick(now)
       this.#review(pair, null, now)
     }
-    this.dialler.abortOverdue(now)
+    this.scheduler.abortOverdue(now)
   }
 
   #pairOf({ peer }: Link): Pair | undefined {
@@ -386,7 +386,7 @@ export class Dial<Connection = unknown> {
    */
   #review(pair: Pair, error: Error | null, now: number): void {
     const { host, chosen } = pair
-    const target = this.dialler.targets.kept(host)
+    const target = this.scheduler.targets.kept(host)
     if (target !== undefined && chosen?.message != null) target.setAdvertised(chosen.message.uris)
     // The report waits for the first link message, which has the host's addresses.
     if (chosen !== null && chosen.isKeptByPeer !== null) this.#reportConnected(host, chosen, now)
@@ -399,7 +399,7 @@ export class Dial<Connection = unknown> {
     }
     if (pair.links.size > 0) return
     this.pairs.delete(host)
-    if (target?.canDial === true && target.dialAt <= now) this.dialler.backOff(target, error, now)
+    if (target?.canDial === true && target.dialAt <= now) this.scheduler.backOff(target, error, now)
   }
 
   #reportConnected(host: string, link: Link, now: number): void {
@@ -411,7 +411,7 @@ export class Dial<Connection = unknown> {
     // A host that listens has just dialled this node. It may be a host that this node failed to
     // dial, because it had not started yet. Its advertised addresses cannot be trusted to show
     // that, so all addresses that wait for a retry are dialled soon.
-    if (before == null && link.uri === null && (link.message?.uris.length ?? 0) > 0) this.dialler.dialSoon(now)
+    if (before == null && link.uri === null && (link.message?.uris.length ?? 0) > 0) this.scheduler.dialSoon(now)
   }
 
   #reportDisconnected(host: string, error: Error | null): void {

@@ -6,7 +6,7 @@
 /**
  * The message that two nodes exchange about their link (docs/spec/protocol.md, "Nodes").
  *
- * `choice` is above 0 if the sender has chosen this link (see `pair.ts`). `keeps` is whether the
+ * `choice` is above 0 if the sender has chosen this link (see `duplicate-links.ts`). `keeps` is whether the
  * sender "keeps" the receiver, that is, wants to stay connected. `uris` are where the sender
  * listens.
  */

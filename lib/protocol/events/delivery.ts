@@ -22,7 +22,7 @@ import type { Peer } from '../sync/peer.js'
 import type { Session } from '../sync/session.js'
 import { askPeers } from './gap-requests.js'
 import type { ReorderWait } from './reorder-wait.js'
-import { Readers, type DeliveryOptions, type TopicReader } from './topic-readers.js'
+import { TopicReaders, type DeliveryOptions, type TopicReader } from './topic-readers.js'
 import { noEvent, progressFrom, type Progress, type Topic } from './topic.js'
 
 /** The part of `EventBuffer` that a delivery uses. */
@@ -34,7 +34,7 @@ type DeliveryHost = {
 }
 
 export class Delivery {
-  readonly readers: Readers
+  readonly readers: TopicReaders
   /** Authors with events in the log that are still to be delivered. */
   readonly #waiting = new Set<Author>()
   /** By author: no undelivered event has a seq up to this one. It spares searching other changes. */
@@ -64,7 +64,7 @@ export class Delivery {
   ) {
     const { own, log } = replica
     host.deliveries.set(topic, this)
-    this.readers = new Readers(topic)
+    this.readers = new TopicReaders(topic)
     this.resumed = topic.since !== null && (host.metAt === null || (topic.met && !topic.read))
     topic.markRead()
     if (!this.resumed) {

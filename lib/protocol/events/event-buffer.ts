@@ -322,7 +322,7 @@ export class EventBuffer {
   }
 
   /**
-   * The arrival up to which no change is held back from a peer (held-back.ts). Later events are
+   * The arrival up to which no change is held back from a peer (held-back-changes.ts). Later events are
    * kept, but do not slow down emitters.
    */
   private get heldFrom(): number {

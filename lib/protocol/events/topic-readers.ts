@@ -43,7 +43,7 @@ export type DeliveryOptions = {
   echo: boolean
 }
 
-export class Readers {
+export class TopicReaders {
   /**
    * The settings of each reader. A reader receives only events that entered the log after the
    * position `after`. With `echo` it also receives this host's events.

@@ -111,16 +111,16 @@ export class BudgetKind implements Kind {
 
   /** The share of each author, by id. Call it again after a write. */
   shares(name: Name): ReadonlyMap<string, Share> {
-    return (keptLedger(name) ?? new Ledger(name)).accounts
+    return (keptLedger(name) ?? new BudgetLedger(name)).accounts
   }
 
   /** The ids of a host's lives that have a share. */
   livesOf(name: Name, host: string): readonly string[] {
-    return (keptLedger(name) ?? new Ledger(name)).livesOf(host)
+    return (keptLedger(name) ?? new BudgetLedger(name)).livesOf(host)
   }
 }
 
-class Account implements Share {
+class BudgetAccount implements Share {
   readonly balance = new ExactSum()
   readonly transfers = new ExactSum()
   readonly needed = new ExactSum()
@@ -141,8 +141,8 @@ class Account implements Share {
 }
 
 /** Adds up the cells of a budget for each author. */
-class Ledger implements Tracker {
-  readonly accounts = new Map<string, Account>()
+class BudgetLedger implements Tracker {
+  readonly accounts = new Map<string, BudgetAccount>()
   readonly granted = new ExactSum()
   readonly left = new ExactSum()
   /** The results of `livesOf`; null once an account has come or gone. */
@@ -182,9 +182,9 @@ class Ledger implements Tracker {
     if (other !== own) other.balance.add(given)
   }
 
-  #mention(id: string, sign: 1 | -1): Account {
+  #mention(id: string, sign: 1 | -1): BudgetAccount {
     let account = this.accounts.get(id)
-    if (account === undefined) this.accounts.set(id, account = new Account())
+    if (account === undefined) this.accounts.set(id, account = new BudgetAccount())
     if (account.mentions === 0 || account.mentions + sign === 0) this.#lives = null
     account.mentions += sign
     if (account.mentions === 0) this.accounts.delete(id)
@@ -193,12 +193,12 @@ class Ledger implements Tracker {
 }
 
 /** The ledger that a budget with many cells keeps up to date; null for other budgets. */
-function keptLedger(name: Name): Ledger | null {
+function keptLedger(name: Name): BudgetLedger | null {
   return name.tracker('ledger', newLedger)
 }
 
-function newLedger(name: Name): Ledger {
-  return new Ledger(name)
+function newLedger(name: Name): BudgetLedger {
+  return new BudgetLedger(name)
 }
 
 function escrowsOf(name: Name): EscrowCell[] {

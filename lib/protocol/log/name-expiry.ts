@@ -25,8 +25,8 @@ export class Expiry implements Due {
    */
   ended: boolean | 'undone' = false
   /**
-   * When to check whether the name has expired or can be dropped, and its index in the `Deadlines`
-   * heap.
+   * When to check whether the name has expired or can be dropped, and its index in the
+   * `DeadlineHeap`.
    */
   at = Infinity
   heapIndex = -1

@@ -9,7 +9,7 @@ import type { Expire } from '../log/expire-time.js'
 import { copyOf } from '../log/name-scan.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Replica } from '../replica/replica.js'
-import { StoredOrder } from './stored-order.js'
+import { SetArrivalOrder } from './set-arrival-order.js'
 
 /** Without an arrival, the fourth item may be the cell's place in a seal. */
 type StoredCell = [seq: Seq, expire: Expire, body: unknown, arrival?: unknown]
@@ -47,14 +47,14 @@ const queuedMax = 64
 
 /** Call `flush` after the last entry, and then `order.restore`. */
 export class CellLoader {
-  readonly order: StoredOrder
+  readonly order: SetArrivalOrder
   #queued: { author: Author; kind: Kind; text: string; value: string }[] = []
   readonly #patterns = new Map<string, KeyPattern>()
   /** The pattern of the last cell that had one. */
   #last: KeyPattern | null = null
 
   constructor(private readonly replica: Replica) {
-    this.order = new StoredOrder(replica.log)
+    this.order = new SetArrivalOrder(replica.log)
   }
 
   /** Queues an entry if it is a cell of the expected author and kind. Returns whether it was. */

@@ -11,7 +11,7 @@ import { atOnce, sliceSteps, type Work } from '../../base/slices.js'
 import type { LaterDrops } from '../kinds/kind.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
-import { blockBits, blockRows, offsetOf } from '../log/rows.js'
+import { blockBits, blockRows, offsetOf } from '../log/row-allocator.js'
 import { weightOf } from './quota.js'
 import type { Replica } from './replica.js'
 

@@ -10,9 +10,9 @@ import { isLive, type Change } from '../log/change.js'
 import { momentOf, type Expire } from '../log/expire-time.js'
 import type { Name } from '../log/names.js'
 import type { Replica } from '../replica/replica.js'
-import { finishClear } from './clears.js'
+import { finishClear } from './deferred-drops.js'
 import { identityIn } from './identity.js'
-import { expiresByName } from './rules.js'
+import { expiresByName } from './content-rules.js'
 
 /** A name with at most this many cells is searched for expired ones at each read. */
 const smallMax = 64

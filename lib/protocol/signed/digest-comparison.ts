@@ -16,7 +16,7 @@ import type { Seq } from '../log/seq-set.js'
 import type { Session } from '../sync/session.js'
 import type { Frame } from '../wire/message.js'
 import type { Digests } from './digests.js'
-import type { Summaries } from './summaries.js'
+import type { ListSummaries } from './list-summaries.js'
 
 /** The most authors in one message. Part of the protocol. */
 export const digestsMax = 256
@@ -88,7 +88,7 @@ export class DigestComparison {
   constructor(
     private readonly session: Session,
     private readonly digests: Digests,
-    private readonly summaries: Summaries,
+    private readonly summaries: ListSummaries,
     /** Makes all sessions watch the authors that have changed. */
     private readonly spreadChanges: () => void
   ) {}

@@ -3,7 +3,7 @@
  *
  * A host usually remembers such an author for half an hour. Identities that hold nothing could
  * then fill `authorsMax`. A signed store loses no data by forgetting, because it judges a change by
- * the cells alone (admission.ts).
+ * the cells alone (change-admission.ts).
  */
 import type { Author } from '../log/author.js'
 import type { Replica } from '../replica/replica.js'

@@ -144,7 +144,7 @@ export class Permit {
   constructor(
     /** The peer's host name. */
     readonly host: string,
-    /** The rights that only clients need are checked in `client/server/writes.ts`. */
+    /** The rights that only clients need are checked in `client/server/client-writes.ts`. */
     readonly rights: Rights,
     private readonly onServerName?: () => void
   ) {

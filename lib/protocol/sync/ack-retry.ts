@@ -2,7 +2,7 @@
  * Repeats the exchange about an author whose changes a peer has left unacknowledged without a reason.
  *
  * A vector entry is sent only when it changes. After a false claim, a host forgets an author's
- * entries: its own, and those of its peers (false-claims.ts). An acknowledgement that was still due
+ * entries: its own, and those of its peers (false-claim-repair.ts). An acknowledgement that was still due
  * would then never come. So this host does for that author what a new session would do: it sends
  * what is unacknowledged, claims again, and asks for the peer's entry.
  *
@@ -13,7 +13,7 @@ import type { Author } from '../log/author.js'
 import type { Peer } from './peer.js'
 import type { Session } from './session.js'
 
-/** How often one state of an author is exchanged again. More would count as abuse (repeats.ts). */
+/** How often one state of an author is exchanged again. More would count as abuse (repeat-limit.ts). */
 const triesMax = 2
 
 export class AckRetry {

@@ -5,7 +5,7 @@
  * the earlier lives are listed and compared once, and again only when one of them changes.
  */
 import type { Author } from '../log/author.js'
-import { anchorKind } from '../replica/listing.js'
+import { anchorKind } from '../replica/name-visibility.js'
 import type { Replica } from '../replica/replica.js'
 import { holds, lastWrites, type Holder, type Writes } from './holding.js'
 import type { Peer } from './peer.js'

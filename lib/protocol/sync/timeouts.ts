@@ -2,7 +2,7 @@
  * Checks the timeouts of an open session, and says when the next one is due. heartbeat.ts lists them.
  */
 import type { GossipError } from '../../base/errors.js'
-import { noHello, noProof, silentPeer } from '../../base/failures.js'
+import { noHello, noProof, silentPeer } from '../../base/connection-failures.js'
 import type { Session } from './session.js'
 
 /** A shared heartbeat notices silence, and a stream that waits for a frame is not stalled. */

@@ -1,7 +1,7 @@
 /**
  * Validates single values of a frame: counts, strings and lists.
  */
-import { invalidFrame, noDecoder } from '../../base/failures.js'
+import { invalidFrame, noDecoder } from '../../base/connection-failures.js'
 import { isObject } from '../../base/json.js'
 import { isCount, tokenBytesMax, uriBytesMax } from '../../base/limits.js'
 import type { Expire } from '../log/expire-time.js'

@@ -1,7 +1,7 @@
 /**
  * Validates audit messages.
  */
-import { overLimit } from '../../base/failures.js'
+import { overLimit } from '../../base/connection-failures.js'
 import { isCount } from '../../base/limits.js'
 import type { Limits } from '../../base/limits.js'
 import { areDigits, depthOf } from '../../base/base64-digits.js'

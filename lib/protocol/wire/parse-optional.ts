@@ -1,7 +1,7 @@
 /**
  * Validates the messages that not every host supports: packets, links, members and proofs.
  */
-import { overLimit } from '../../base/failures.js'
+import { overLimit } from '../../base/connection-failures.js'
 import { isNestedBeyond, type Json } from '../../base/json.js'
 import { codeDigits, isCount, keysMax, urisMax, type Limits } from '../../base/limits.js'
 import { isHost } from '../log/author.js'

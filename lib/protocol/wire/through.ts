@@ -6,7 +6,7 @@
  * replaces recursion, so upstream may answer synchronously.
  */
 import { isGossipError, secondRead } from '../../base/errors.js'
-import { wrongSource } from '../../base/failures.js'
+import { wrongSource } from '../../base/connection-failures.js'
 import { ignore, type Abort, type Source, type SourceCallback } from '../../base/pull.js'
 
 /** Returned by `take` when no output is ready. It differs from every real value. */

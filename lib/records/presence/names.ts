@@ -9,11 +9,11 @@
  *
  * Each stay has a new START, because an expired name cannot be written for half an hour.
  */
-import type { Naming } from '../naming.js'
+import type { RowNaming } from '../row-naming.js'
 import { transientSuffix } from '../port.js'
 
 /** The beginning that the names of a host's stays share. */
-export function visitorAt(place: string, host: string, { ownStart }: Naming): string {
+export function visitorAt(place: string, host: string, { ownStart }: RowNaming): string {
   return `${ownStart}${place}${host.slice(ownStart.length).replace(/[%/]/g, encodeURIComponent)}/`
 }
 
@@ -27,7 +27,7 @@ export function visitorOf(name: string): string {
 }
 
 /** The place at which a name would be a stay. Null for a signed store's name that any identity can write. */
-export function placeOf(name: string, naming: Naming): string | null {
+export function placeOf(name: string, naming: RowNaming): string | null {
   const place = parentOf(visitorOf(name))
   return naming.accepts(place) ? place.slice(naming.offset) : null
 }

@@ -4,8 +4,8 @@
 import { misuse } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
 import { WeakValues } from '../../base/weak-values.js'
-import { checkArguments, checkPrefixFits } from '../handles.js'
-import { namingOf, type Naming } from '../naming.js'
+import { checkArguments, checkPrefixFits } from '../handle-cache.js'
+import { namingOf, type RowNaming } from '../row-naming.js'
 import { isServerName, portOf, type BasicStore, type Port } from '../port.js'
 import type { StandardSchema } from '../schema.js'
 import { placeOf, stayName, visitorAt } from './names.js'
@@ -13,7 +13,7 @@ import { Presence } from './presence.js'
 import { Roster } from './roster.js'
 
 /** The places of one host. Only handles, subscriptions and calls of `here` keep a roster in memory. */
-type Places = { naming: Naming; rosters: WeakValues<string, Roster> }
+type Places = { naming: RowNaming; rosters: WeakValues<string, Roster> }
 
 const placesByPort = /* @__PURE__ */ new WeakMap<Port, Places>()
 
@@ -50,7 +50,7 @@ export function presence<Who = Json, Input = Who>(
   return roster.handles.obtain(store, schema, () => new Presence(store, roster, schema)) as Presence<Who, Input>
 }
 
-function checkPlace(store: BasicStore, place: string, naming: Naming): void {
+function checkPlace(store: BasicStore, place: string, naming: RowNaming): void {
   const { host, clock } = portOf(store)
   if (naming.sort === 'timeline' && isServerName(place))
     throw misuse('the presence of a signed store cannot be hidden from clients: use a prefix without "_server/"')

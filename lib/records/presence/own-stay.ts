@@ -13,7 +13,7 @@ import { ignore } from '../../base/pull.js'
 import { warn } from '../../base/warn.js'
 import type { BasicStore, Port } from '../port.js'
 import { stayName } from './names.js'
-import type { Stays } from './stays.js'
+import type { LatestStays } from './latest-stays.js'
 
 declare const globalThis: Partial<EventTarget> & { document?: { hidden: boolean } }
 
@@ -49,7 +49,7 @@ export class OwnStay {
     private readonly port: Port,
     private readonly place: string,
     readonly visitor: string,
-    private readonly stays: Stays,
+    private readonly stays: LatestStays,
     private readonly onChange: () => void
   ) {}
 

@@ -2,13 +2,13 @@
  * Lists who is at one place, for all handles of a host. A heartbeat that changes nothing calls no listener.
  */
 import { Listeners } from '../../base/emitter.js'
-import { Handles } from '../handles.js'
-import type { Naming } from '../naming.js'
+import { HandleCache } from '../handle-cache.js'
+import type { RowNaming } from '../row-naming.js'
 import type { Port } from '../port.js'
 import { isEqual } from '../schema.js'
 import { visitorAt } from './names.js'
 import { OwnStay } from './own-stay.js'
-import { Stays } from './stays.js'
+import { LatestStays } from './latest-stays.js'
 
 /** The name of each stay, and its `who` as JSON. */
 export type Entries = readonly (readonly [name: string, text: string])[]
@@ -18,16 +18,16 @@ const freshMs = 1_000
 
 export class Roster {
   readonly own: OwnStay
-  readonly handles = new Handles<object>()
-  readonly #stays: Stays
+  readonly handles = new HandleCache<object>()
+  readonly #stays: LatestStays
   readonly #listeners = new Listeners()
   #entries: Entries = []
   /** When the entries were read; `-Infinity` after a change. */
   #readAt = -Infinity
   #isCallDue = false
 
-  constructor(private readonly port: Port, naming: Naming, place: string) {
-    this.#stays = new Stays(port, naming, place)
+  constructor(private readonly port: Port, naming: RowNaming, place: string) {
+    this.#stays = new LatestStays(port, naming, place)
     this.own = new OwnStay(port, place, visitorAt(place, port.host, naming), this.#stays, () => this.#markStale())
   }
 

@@ -10,7 +10,7 @@ import type { ClientServer } from '../../client/server/server.js'
 import type { Core } from '../../host/core/core.js'
 import { createStore } from '../../host/store/store.js'
 import type { Connection } from '../../transport/connection.js'
-import { turnAway, type Why } from '../../transport/turn-away.js'
+import { turnAway, type Why } from '../../transport/refuse-connection.js'
 import type { Room, Visit } from '../room.js'
 import type { Rooms } from '../rooms.js'
 

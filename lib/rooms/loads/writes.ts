@@ -5,7 +5,7 @@ import type { Core } from '../../host/core/core.js'
 import type { Change } from '../../protocol/log/change.js'
 import { isTransient } from '../../protocol/log/transient.js'
 import { isDoubtful } from '../../protocol/replica/acceptance.js'
-import { anchorKind, isHiddenKind } from '../../protocol/replica/listing.js'
+import { anchorKind, isHiddenKind } from '../../protocol/replica/name-visibility.js'
 import { AwaitedWrites, holds, lastWrites, type Counts, type Writes } from '../../protocol/sync/holding.js'
 import type { Session } from '../../protocol/sync/session.js'
 

@@ -7,12 +7,12 @@ import type { Rooms } from '../rooms.js'
 import { PageJournals } from './journals.js'
 import { waitForLock } from './lock-wait.js'
 import { checkPageOptions, startInPage, startStored } from './start.js'
-import type { takeover } from './tab-rooms.js'
+import type { takeover } from './takeover-rooms.js'
 
 export { roomLimits } from '../limits.js'
 export { allParts } from '../parts.js'
 export { journalsInLevel } from '../storage/level.js'
-export { takeover } from './tab-rooms.js'
+export { takeover } from './takeover-rooms.js'
 
 /** Opens the rooms of a page. With a name as `journal`, `host` defaults to a name that is stored there. */
 export async function createRooms(given: AnyRoomsOptions): Promise<Rooms> {

@@ -4,7 +4,13 @@
  * The index's Web Lock gives all rooms to one tab.
  */
 import { ignore } from '../../base/pull.js'
-import { canListDatabases, databaseNames, databaseOf, deleteDatabase, storageError } from '../../journal/level/databases.js'
+import {
+  canListDatabases,
+  databaseNames,
+  databaseOf,
+  deleteDatabase,
+  storageError
+} from '../../journal/level/indexed-db-promises.js'
 import { readRows } from '../storage/index-entries.js'
 import type { RoomJournals } from '../storage/journals.js'
 import { clearData, connectionsTo, FencedDatabase } from '../../journal/tabs/fenced-database.js'

@@ -1,9 +1,9 @@
 /**
- * Gets the lock for rooms that stay in one tab. With `takeover`, and for groups, `take.ts` gets it.
+ * Gets the lock for rooms that stay in one tab. With `takeover`, and for groups, `start-takeover.ts` gets it.
  */
 import { GossipError, shown } from '../../base/errors.js'
-import { storageError } from '../../journal/level/databases.js'
-import { watchPageCache } from '../../journal/level/page-cache.js'
+import { storageError } from '../../journal/level/indexed-db-promises.js'
+import { watchPageCache } from '../../journal/level/back-forward-cache.js'
 import { takeLock } from '../../journal/level/page-lock.js'
 import type { Release } from '../../journal/level/web-locks.js'
 import type { PageJournals } from './journals.js'

@@ -3,9 +3,9 @@
  */
 import { misuse } from '../../base/errors.js'
 import { realTime } from '../../base/time.js'
-import { watchWakes } from '../../base/wake.js'
-import { dialSocket, pageAddress } from '../../transport/page.js'
-import type { Network } from '../network.js'
+import { watchWakes } from '../../base/wake-from-sleep.js'
+import { dialSocket, pageAddress } from '../../transport/browser-websocket.js'
+import type { Network } from '../network-interface.js'
 
 export const pageNetwork: Network = {
   diallerOf(transports) {

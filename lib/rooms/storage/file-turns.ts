@@ -20,7 +20,7 @@ const runningMax = 16
 const usualThreads = 4
 
 /** Runs a limited number of operations at once. An operation is known by its function. */
-class Turns {
+class LimitedTurns {
   #running = 0
   /** Oldest first, each with the function that starts it. */
   readonly #waiting = new Map<Work, () => void>()
@@ -58,7 +58,7 @@ class Turns {
 }
 
 /** All hosts of a process share the threads, and so this queue. */
-let sharedSyncs: Turns | undefined
+let sharedSyncs: LimitedTurns | undefined
 
 function syncsMax(): number {
   // Deno has no such pool, and would ask for the right to read the environment.
@@ -69,12 +69,12 @@ function syncsMax(): number {
 
 /** The queues of one host. */
 export class FolderTurns {
-  readonly all = new Turns(runningMax)
+  readonly all = new LimitedTurns(runningMax)
   /** Null if each write waits for a sync of its own. A free thread would then be wasted. */
-  readonly syncs: Turns | null
+  readonly syncs: LimitedTurns | null
 
   constructor(durable: Durable) {
-    sharedSyncs ??= new Turns(syncsMax())
+    sharedSyncs ??= new LimitedTurns(syncsMax())
     this.syncs = durable === 'sync' ? null : sharedSyncs
   }
 }

@@ -2,7 +2,7 @@
  * Orders the rooms that wait for a session. Held rooms come first, and then those in memory, so that
  * neither waits behind a backlog of loads. But rooms that have waited for `turnMs` get a share of the turns.
  */
-import { Deadlines } from '../../base/deadline-heap.js'
+import { DeadlineHeap } from '../../base/deadline-heap.js'
 import type { RoomCache } from '../room-cache.js'
 import type { SyncTask } from './sync-task.js'
 
@@ -10,8 +10,8 @@ import type { SyncTask } from './sync-task.js'
 const passedMax = 3
 
 export class DueRooms {
-  readonly #queues = [new Deadlines<SyncTask>(), new Deadlines<SyncTask>(), new Deadlines<SyncTask>()] as const
-  readonly #queueOf = new Map<SyncTask, Deadlines<SyncTask>>()
+  readonly #queues = [new DeadlineHeap<SyncTask>(), new DeadlineHeap<SyncTask>(), new DeadlineHeap<SyncTask>()] as const
+  readonly #queueOf = new Map<SyncTask, DeadlineHeap<SyncTask>>()
   /** For each queue, the turns that others have had since its last one. */
   #passed = [0, 0, 0]
 
@@ -53,7 +53,7 @@ export class DueRooms {
     return waitedMs >= this.turnMs && (this.#passed[rank] ?? 0) >= passedMax
   }
 
-  #firstOf(queue: Deadlines<SyncTask>, now: number): SyncTask | undefined {
+  #firstOf(queue: DeadlineHeap<SyncTask>, now: number): SyncTask | undefined {
     for (let task = queue.first; task !== undefined && task.at <= now; task = queue.first) {
       if (this.#queues.indexOf(this.#fitting(task)) <= this.#queues.indexOf(queue)) return task
       // The room has been released or put away since it was added.
@@ -62,7 +62,7 @@ export class DueRooms {
     return undefined
   }
 
-  #fitting({ name }: SyncTask): Deadlines<SyncTask> {
+  #fitting({ name }: SyncTask): DeadlineHeap<SyncTask> {
     const room = this.cache.find(name)
     return this.#queues[room === undefined ? 2 : room.holds === 0 ? 1 : 0]
   }

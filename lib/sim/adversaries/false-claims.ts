@@ -3,7 +3,7 @@
  * other hosts' names.
  */
 import type { Message } from '../../protocol/wire/message.js'
-import type { WireChange } from '../checks/frames.js'
+import type { WireChange } from '../checks/message-reader.js'
 import type { AdversaryLink } from './adversary-link.js'
 import type { Behaviour, AdversaryContext } from './context.js'
 

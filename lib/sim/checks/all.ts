@@ -4,29 +4,45 @@
  * Some checks inspect the network at rest: after writes have stopped and all changes have arrived.
  * Other checks watch the whole run, so create them before the first write.
  */
-import { alarms } from './alarms.js'
+import { alarms } from './false-alarms.js'
 import { agreement } from './agreement.js'
-import { bounds } from './bounds.js'
-import type { Bounds } from './bounds.js'
+import { bounds } from './peer-cost-bounds.js'
+import type { Bounds } from './peer-cost-bounds.js'
 import { none } from './check.js'
 import type { Check, Sparing } from './check.js'
-import { doubts } from './doubts.js'
+import { doubts } from './silent-peers.js'
 import { echoes } from './echoes.js'
-import { ends } from './ends.js'
+import { ends } from './expiry.js'
 import { events } from './events.js'
 import type { EventBounds } from './events.js'
-import { kept } from './kept.js'
-import { Ledger } from './ledger.js'
+import { kept } from './no-lost-changes.js'
+import { WriteLedger } from './write-ledger.js'
 import { merge } from './merge.js'
-import { newest } from './newest.js'
-import { rising } from './rising.js'
+import { newest } from './newest-range.js'
+import { rising } from './monotonic.js'
 import { sessions } from './sessions.js'
 import { stalls } from './stalls.js'
-import { stamps } from './stamps.js'
-import { sums } from './sums.js'
+import { stamps } from './future-stamps.js'
+import { sums } from './counter-sums.js'
 import type { Network } from '../network.js'
 
-export { agreement, alarms, bounds, doubts, echoes, ends, events, kept, Ledger, merge, newest, rising, sessions, stamps, sums }
+export {
+  agreement,
+  alarms,
+  bounds,
+  doubts,
+  echoes,
+  ends,
+  events,
+  kept,
+  WriteLedger,
+  merge,
+  newest,
+  rising,
+  sessions,
+  stamps,
+  sums
+}
 export { groupsOf } from './check.js'
 export type { Bounds, Check, Sparing }
 export type { Place } from './check.js'
@@ -38,7 +54,7 @@ export type ChecksOptions = Bounds & EventBounds & {
 
 /** Creates all checks for a network, keyed by name. Call it before adding the first host. */
 export function checks(network: Network, { spares = none, ...most }: ChecksOptions = {}): Record<string, Check> {
-  const ledger = new Ledger(network)
+  const ledger = new WriteLedger(network)
   return {
     agreement: agreement(network, spares),
     merge: merge(network, spares),

@@ -7,7 +7,7 @@ import { latest, momentOf } from '../../protocol/log/expire-time.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
 import { positionsOf } from '../../protocol/audit/hash-tree.js'
 import type { Ask, Audit } from '../../protocol/wire/message.js'
-import type { WireChange } from './frames.js'
+import type { WireChange } from './message-reader.js'
 
 /** If an audit reports this many differences without naming them, the host sends all changes. */
 const hugeMin = 32

@@ -19,8 +19,8 @@ import type { Network } from '../network.js'
 import { shortened, replicaOf, none } from './check.js'
 import type { Check, Sparing } from './check.js'
 import { EchoRequests, latestExpiryOf } from './echo-requests.js'
-import { MessageReader, messagesIn } from './frames.js'
-import type { WireChange } from './frames.js'
+import { MessageReader, messagesIn } from './message-reader.js'
+import type { WireChange } from './message-reader.js'
 
 /**
  * The changes that one end of a link received over the current connection, with their expiry.
@@ -36,7 +36,7 @@ class LinkEnd {
   constructor(readonly connection: number) {}
 }
 
-class Echoes {
+class EchoCheck {
   readonly faults: string[] = []
   /** The changes that each store has accepted. */
   private readonly accepted = new WeakMap<Store, Set<string>>()
@@ -118,7 +118,7 @@ function keyOf({ author, seq }: { author: string; seq: number }): string {
 
 /** Creates the check, which watches the network from now on. */
 export function echoes(network: Network, spares: Sparing = none): Check {
-  const all = new Echoes(network, spares)
+  const all = new EchoCheck(network, spares)
   network.watch({
     chunk: (link, to, bytes) => all.onChunk(link, to, bytes),
     change: (host, change, from) => all.onChange(host, change, from)

@@ -15,7 +15,7 @@ import type { SimHost } from '../host.js'
 import type { SimLink } from '../link.js'
 import type { Network } from '../network.js'
 import { none, shortened, type Check, type Sparing } from './check.js'
-import { isAwake } from './ends.js'
+import { isAwake } from './expiry.js'
 
 const lookMs = 250
 

@@ -11,11 +11,11 @@ import { markHeard } from '../../base/failure-warnings.js'
 import type { Duplex, Source, Through } from '../../base/pull.js'
 import { isEnd } from './source-probe.js'
 import type { SourceProbe, End } from './source-probe.js'
-import { Feeder } from './feeder.js'
-import type { FeedOptions } from './feeder.js'
+import { StackOverflowFeeder } from './stack-overflow-feeder.js'
+import type { FeedOptions } from './stack-overflow-feeder.js'
 import { Suite } from './suite.js'
 import type { Make, Trying } from './suite.js'
-import { Upstream } from './upstream.js'
+import { MockSource } from './mock-source.js'
 
 export type { FeedOptions, Make, Trying }
 
@@ -88,15 +88,15 @@ export async function sourceFaults(make: Make<SourceSubject>): Promise<string[]>
 
 /** Returns the rules that a through breaks. */
 export async function throughFaults(make: Make<ThroughSubject>, feed: FeedOptions = {}): Promise<string[]> {
-  const upstreams = new WeakMap<ThroughSubject, Upstream>()
+  const upstreams = new WeakMap<ThroughSubject, MockSource>()
   const suite = new Suite(make, (subject) => {
-    const upstream = new Upstream()
+    const upstream = new MockSource()
     upstreams.set(subject, upstream)
     return subject.through(upstream.source)
   })
-  type Trial = (probe: SourceProbe, upstream: Upstream) => Promise<void>
+  type Trial = (probe: SourceProbe, upstream: MockSource) => Promise<void>
   const run = (when: string, trial: Trial): Promise<void> => suite.run(when, async (probe, subject) => {
-    const upstream = upstreams.get(subject) as Upstream
+    const upstream = upstreams.get(subject) as MockSource
     await trial(probe, upstream)
     for (const fault of upstream.faults) probe.must(false, fault)
   })
@@ -137,7 +137,7 @@ export async function throughFaults(make: Make<ThroughSubject>, feed: FeedOption
   })
   if (feed.item !== undefined) {
     const fed = new Suite(make, (subject) => subject.through(feeder.source))
-    const feeder = new Feeder(feed)
+    const feeder = new StackOverflowFeeder(feed)
     await fed.run('many items at once', async (probe) => {
       await probe.drain(feeder)
       feeder.judge(probe)
@@ -155,14 +155,14 @@ export async function duplexFaults(
   const suite = new Suite(make, ({ duplex }) => duplex.source.bind(duplex))
   const faults = await sourceFaults(async () => {
     const subject = await make()
-    subject.duplex.sink(new Upstream().source)
+    subject.duplex.sink(new MockSource().source)
     const source = subject.duplex.source.bind(subject.duplex)
     return { source, settle: () => subject.settle?.(), close: () => subject.close?.() }
   })
   await endings(suite, halfOpen)
   if (!halfOpen) await aborts(suite)
   await suite.run('a second source', async (probe, { duplex }) => {
-    const [first, second] = [new Upstream(), new Upstream()]
+    const [first, second] = [new MockSource(), new MockSource()]
     duplex.sink(first.source)
     try {
       duplex.sink(second.source)
@@ -175,7 +175,7 @@ export async function duplexFaults(
   })
   if (feed.item !== undefined)
     await suite.run('many items at once', async (probe, { duplex }) => {
-      const feeder = new Feeder(feed)
+      const feeder = new StackOverflowFeeder(feed)
       duplex.sink(feeder.source)
       for (let turns = 0; !feeder.done && turns < turnsMax; turns += 1) await probe.settle()
       feeder.judge(probe)
@@ -186,7 +186,7 @@ export async function duplexFaults(
 async function endings(suite: Suite<DuplexSubject>, halfOpen: boolean): Promise<void> {
   for (const [name, reason] of reasons) {
     await suite.run(`an end of what its sink reads, with ${name}`, async (probe, { duplex }) => {
-      const upstream = new Upstream()
+      const upstream = new MockSource()
       duplex.sink(upstream.source)
       const read = await probe.quiet()
       probe.must(upstream.reads === 1, 'was asked for, by one read')
@@ -201,7 +201,7 @@ async function endings(suite: Suite<DuplexSubject>, halfOpen: boolean): Promise<
 }
 
 /** The ways in which an upstream source may react to an abort. */
-const abortReactions: readonly (readonly [string, (upstream: Upstream) => void])[] = [
+const abortReactions: readonly (readonly [string, (upstream: MockSource) => void])[] = [
   ['that answers both', ({ open }) => open.splice(0).forEach((cb) => cb(true))],
   ['that answers twice', ({ open }) => open.splice(0).forEach((cb) => [true, true, null].forEach((end) => cb(end)))],
   ['that swallows aborts', () => {}]
@@ -210,7 +210,7 @@ const abortReactions: readonly (readonly [string, (upstream: Upstream) => void])
 async function aborts(suite: Suite<DuplexSubject>): Promise<void> {
   for (const [manner, act] of abortReactions) {
     await suite.run(`an abort of its source, with an upstream ${manner}`, async (probe, { duplex }) => {
-      const upstream = new Upstream()
+      const upstream = new MockSource()
       duplex.sink(upstream.source)
       await probe.ask('read')
       probe.must(isEnd((await probe.ask('abort', true)).end), 'is answered')
@@ -222,7 +222,7 @@ async function aborts(suite: Suite<DuplexSubject>): Promise<void> {
   }
   await suite.run('a source that comes after the abort', async (probe, { duplex }) => {
     await probe.ask('abort', true)
-    const late = new Upstream()
+    const late = new MockSource()
     duplex.sink(late.source)
     await probe.settle()
     probe.must(late.reads === 0 && late.aborts.length === 1, 'is aborted, and not read')

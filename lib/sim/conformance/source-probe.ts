@@ -10,7 +10,7 @@ export type Answer = { end: Abort; count: number }
 /**
  * Thrown when the source ends by itself, so that a test that needs a pending read cannot continue.
  */
-export class Ended extends Error {}
+export class SourceEnded extends Error {}
 
 /** Calls a source, and records its answers in order. */
 export class SourceProbe {
@@ -53,7 +53,7 @@ export class SourceProbe {
         this.log.length = 0
         return answer
       }
-      if (isEnd(answer.end)) throw new Ended()
+      if (isEnd(answer.end)) throw new SourceEnded()
     }
   }
 

@@ -2,7 +2,7 @@
  * Runs the tests for one type of stream, each with a new stream.
  */
 import type { Source } from '../../base/pull.js'
-import { SourceProbe, Ended } from './source-probe.js'
+import { SourceProbe, SourceEnded } from './source-probe.js'
 
 /** Optional callbacks of a stream under test. */
 export type Trying = {
@@ -32,7 +32,9 @@ export class Suite<Subject extends Trying> {
     try {
       await trial(probe, subject)
     } catch (error) {
-      const problem = error instanceof Ended ? 'could not be tried, as the source had ended by itself' : `threw ${String(error)}`
+      const problem = error instanceof SourceEnded
+        ? 'could not be tried, as the source had ended by itself'
+        : `threw ${String(error)}`
       this.faults.push(`${when}: ${problem}`)
     } finally {
       await subject.close?.()

@@ -11,9 +11,9 @@ import type { Store } from '../../../lib/host/store/store.js'
 import { realTime } from '../../../lib/base/time.js'
 import { fields, Refusal, unlessAborted, writing, wrongField, type Answer, type Request } from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'
-import { Note, noteFields, writeOnce, type Repeated } from './once.js'
+import { IdempotencyNote, noteFields, writeOnce, type Repeated } from './idempotent-writes.js'
 import { Query } from '../query.js'
-import { expiryOf, reading } from './reading.js'
+import { expiryOf, reading } from './value-answer.js'
 import { ending } from './values.js'
 
 /** How often a request that waits for rights asks other hosts again. */
@@ -38,7 +38,7 @@ export async function budgets(store: Store, name: string, request: Request): Pro
   const action = actionOf(given)
   if (action === 'reclaim') return answer({ reclaimed: held.reclaim() })
   const [amount, peers] = [given.get(action) as number, given.get('peers') as number | undefined]
-  const note = Note.of(store, given, { budget: name, [action]: amount })
+  const note = IdempotencyNote.of(store, given, { budget: name, [action]: amount })
   if (action === 'grant') {
     const repeated = writeOnce(store, note, () => void held.grant(amount, ending(given)))
     return await unconfirmed(store, peers, note !== null, request) ?? answer(repeated)
@@ -106,7 +106,7 @@ async function spend(held: Budget, { amount, waitMs, signal }: Spending): Promis
  */
 async function spendOnce(
   held: Budget,
-  note: Note,
+  note: IdempotencyNote,
   { amount, waitMs = 0, signal }: Spending
 ): Promise<Repeated & { spent: boolean }> {
   const attempt = (): (Repeated & { spent: boolean }) | false => {

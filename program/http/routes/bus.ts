@@ -28,12 +28,12 @@ import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { EventStream, lastIdOf, patternIn } from '../event-stream.js'
 import type { BusBuffer } from '../state/bus-buffer.js'
 import { matches } from '../../../lib/base/glob.js'
-import { Note, writeOnce, type Repeated } from './once.js'
+import { IdempotencyNote, writeOnce, type Repeated } from './idempotent-writes.js'
 import { Query } from '../query.js'
-import type { Watch } from '../state/host-state.js'
+import type { HostStateWatch } from '../state/host-state.js'
 
 /** `enter` takes one of the limited slots for streams, or throws. */
-export function busRoutes(watch: Watch, enter: () => () => void): Route[] {
+export function busRoutes(watch: HostStateWatch, enter: () => () => void): Route[] {
   return [
     (request) => {
       const name = nameIn(request, 'bus')
@@ -43,7 +43,7 @@ export function busRoutes(watch: Watch, enter: () => () => void): Route[] {
   ]
 }
 
-function listen({ busBuffer }: Watch, request: Request, enter: () => () => void): Answer {
+function listen({ busBuffer }: HostStateWatch, request: Request, enter: () => () => void): Answer {
   const { method, raw } = request
   if (method !== 'GET') throw wrongMethod(method, ['GET'], '; events are posted to /bus/EVENT')
   const query = new Query(request.query, parametersOf('/bus'))
@@ -133,7 +133,7 @@ export type EmitAnswer = Repeated & {
   doubts?: Doubt[]
 }
 
-async function emit({ busBuffer, node }: Watch, name: string, request: Request): Promise<Answer> {
+async function emit({ busBuffer, node }: HostStateWatch, name: string, request: Request): Promise<Answer> {
   checkWriter(request, '; events are heard at /bus')
   if (name === '') throw new Refusal(400, 'an event needs a name.')
   const given = await fields(request, bodyFieldsOf('/bus/{name}'))
@@ -141,7 +141,7 @@ async function emit({ busBuffer, node }: Watch, name: string, request: Request):
   if (!Array.isArray(args)) throw wrongField('args', 'an array', args)
   if (args.length > argsMax) throw new Refusal(400, `args are an array of at most ${argsMax}.`)
   const settleMs = settleOf(given.get('settleMs'))
-  const note = Note.of(node.store, given, given.has('once') ? noted(name, args as Json[]) : null)
+  const note = IdempotencyNote.of(node.store, given, given.has('once') ? noted(name, args as Json[]) : null)
   let more = false
   const repeated = writeOnce(node.store, note, () => {
     // The dry run checks only the note. An emit that fails throws before the note is written.

@@ -6,10 +6,10 @@ import { bigint } from '../../../lib/protocol/kinds/bigint.js'
 import type { Signed } from '../../../lib/entries/signed.js'
 import { Refusal, type Request, type Route } from '../answer.js'
 import { Query } from '../query.js'
-import type { Watch } from '../state/host-state.js'
+import type { HostStateWatch } from '../state/host-state.js'
 
 /** Wraps a route of values.ts. */
-export function withIdentities({ node, pub }: Watch, route: Route): Route {
+export function withIdentities({ node, pub }: HostStateWatch, route: Route): Route {
   return async (request) => {
     const answer = await route(request)
     if (answer === null || !('json' in answer) || request.method !== 'GET') return answer

@@ -12,10 +12,10 @@ import { deletableKinds, type KindName } from '../../common/kinds.js'
 import { checkName, checkWriteAccess, fields, Refusal, type Answer, type Request, type Route } from '../answer.js'
 import { parametersOf } from '../api/table.js'
 import { Query } from '../query.js'
-import type { Watch } from '../state/host-state.js'
-import { isKept, kept } from './kept.js'
-import { doubted } from './reading.js'
-import { Note, noteFields } from './once.js'
+import type { HostStateWatch } from '../state/host-state.js'
+import { isKept, kept } from './kept-after-removal.js'
+import { doubted } from './value-answer.js'
+import { IdempotencyNote, noteFields } from './idempotent-writes.js'
 
 /** Which names are meant. `text` is the name, or the prefix if `name` is null. */
 type Selection = { name: string | null; text: string; kind: KindName | null }
@@ -31,7 +31,7 @@ export async function deleteOne(
   parameters: readonly string[]
 ): Promise<Answer> {
   const { kind, name } = what
-  const note = Note.of(store, await fieldsOfDeletion(request, parameters), { delete: name, kind })
+  const note = IdempotencyNote.of(store, await fieldsOfDeletion(request, parameters), { delete: name, kind })
   if (kind === 'register' && note?.name === name) throw deletesNote()
   if (note?.isWritten === true) return { json: { name, deleted: false, ...doubted(store), repeated: true } }
   let deleted = false
@@ -46,7 +46,7 @@ export async function deleteOne(
 }
 
 /** Serves `DELETE /names`: one `name` in all kinds, or all names with a `prefix`. */
-export function deleteNamesRoute(watch: Watch): Route {
+export function deleteNamesRoute(watch: HostStateWatch): Route {
   const running: Running = new Map()
   return (request) => {
     const { method, path } = request
@@ -54,14 +54,14 @@ export function deleteNamesRoute(watch: Watch): Route {
   }
 }
 
-async function deleteNames(watch: Watch, request: Request, running: Running): Promise<Answer> {
+async function deleteNames(watch: HostStateWatch, request: Request, running: Running): Promise<Answer> {
   const { store } = watch.node
   const parameters = parametersOf('/names', 'delete')
   const given = await fieldsOfDeletion(request, parameters)
   const selection = selectionIn(new Query(request.query, parameters))
   const { name, text, kind } = selection
   checkName(request, text)
-  const note = Note.of(store, given, { [name === null ? 'deleteAll' : 'delete']: text, kind })
+  const note = IdempotencyNote.of(store, given, { [name === null ? 'deleteAll' : 'delete']: text, kind })
   if (note === null) return deleteSelected(watch, request, selection, null)
   if ((kind ?? 'register') === 'register' && (name === null ? note.name.startsWith(text) : note.name === text))
     throw deletesNote()
@@ -72,7 +72,12 @@ async function deleteNames(watch: Watch, request: Request, running: Running): Pr
   return answer
 }
 
-async function deleteSelected(watch: Watch, request: Request, selection: Selection, note: Note | null): Promise<Answer> {
+async function deleteSelected(
+  watch: HostStateWatch,
+  request: Request,
+  selection: Selection,
+  note: IdempotencyNote | null
+): Promise<Answer> {
   const { store } = watch.node
   const { name, text, kind } = selection
   if (note?.isWritten === true) return { json: { deleted: 0, ...doubted(store), repeated: true } }
@@ -110,7 +115,7 @@ function deleteInKinds(store: Store, name: string, kinds: readonly KindName[]): 
 }
 
 /** Counts the selected names that a signed host lists. */
-async function countListed(watch: Watch, selection: Selection): Promise<number> {
+async function countListed(watch: HostStateWatch, selection: Selection): Promise<number> {
   const { name, text: prefix } = selection
   if (name !== null) return kindsOf(selection).filter((kind) => isKept(watch.node.store, kind, name)).length
   let count = 0

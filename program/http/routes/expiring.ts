@@ -8,8 +8,8 @@ import type { Store } from '../../../lib/host/store/store.js'
 import { fields, Refusal, writing, wrongField, type Answer, type Request, type Route } from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { Query } from '../query.js'
-import { Note, writeOnce, type Repeated } from './once.js'
-import { expiryOf, reading } from './reading.js'
+import { IdempotencyNote, writeOnce, type Repeated } from './idempotent-writes.js'
+import { expiryOf, reading } from './value-answer.js'
 import { named } from './values.js'
 
 export function expiringRoutes(store: Store): Route[] {
@@ -27,7 +27,7 @@ async function counter(store: Store, name: string, request: Request): Promise<An
     const given = await fields(request, bodyFieldsOf('/expiring-counters/{name}'))
     const action = actionOf(given, ['increment', 'decrement', 'clear'])
     const by = given.get(action) as number
-    const note = Note.of(store, given, { [expiringCounter.kind]: name, [action]: by })
+    const note = IdempotencyNote.of(store, given, { [expiringCounter.kind]: name, [action]: by })
     repeated = writeOnce(store, note, () => void (action === 'clear' ? held.clear() : held[action](by, ttlOf(given))))
   }
   return { json: { ...reading(store, name, held.value), ...expiryOf(held), ...repeated } }

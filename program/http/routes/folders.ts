@@ -11,8 +11,8 @@ import { rowsMax } from '../../common/limits.js'
 import { atPath, type Request, type Route } from '../answer.js'
 import { internalParameters } from '../api/table.js'
 import { Query } from '../query.js'
-import type { Directory } from '../state/directory.js'
-import type { Watch } from '../state/host-state.js'
+import type { NameDirectory } from '../state/name-directory.js'
+import type { HostStateWatch } from '../state/host-state.js'
 
 export type Folders = { folders: { prefix: string; names: number }[]; hasMore: boolean }
 
@@ -22,7 +22,7 @@ const foldersMax = 100
 /** The answers that are kept until a name is added or removed. Pages ask every second. */
 const keptMax = 64
 
-export function foldersRoute(watch: Watch): Route {
+export function foldersRoute(watch: HostStateWatch): Route {
   const kept = new BoundedMap<string, { version: number; json: Folders }>(keptMax)
   return atPath('folders', async (request) => {
     const query = new Query(request.query, internalParameters.get('folders') ?? [])
@@ -39,7 +39,7 @@ export function foldersRoute(watch: Watch): Route {
 
 /** `last` is the last folder of the previous answer, or null. */
 async function foldersOf(
-  directory: Directory,
+  directory: NameDirectory,
   prefix: string,
   last: string | null,
   { isServer, signal }: Request

@@ -8,11 +8,11 @@ import { byText } from '../../../lib/base/query.js'
 import { identityIn, type Identity } from '../../../lib/protocol/signed/identity.js'
 import type { ShareUse } from '../../../lib/entries/signed.js'
 import { rowsMax } from '../../common/limits.js'
-import type { Pub } from '../../host/pub.js'
+import type { SignedPub } from '../../host/signed-pub.js'
 import { checkReading, type Route } from '../answer.js'
 import { internalParameters } from '../api/table.js'
 import { Query } from '../query.js'
-import type { Watch } from '../state/host-state.js'
+import type { HostStateWatch } from '../state/host-state.js'
 
 export type Followed = ShareUse & { identity: Identity; isConnected: boolean }
 
@@ -42,7 +42,7 @@ const livesFew = 100
 
 const unused: ShareUse = { bytes: 0, sealBytes: 0, lives: 0 }
 
-export function followsRoute(watch: Watch): Route {
+export function followsRoute(watch: HostStateWatch): Route {
   return ({ path: [first, ...rest], method, query, isOperator }) => {
     const { pub } = watch
     const page = rest.join('/')
@@ -54,7 +54,7 @@ export function followsRoute(watch: Watch): Route {
   }
 }
 
-function followsOf({ node }: Watch, pub: Pub, names: ReadonlyMap<Identity, string>, query: Query): FollowsAnswer {
+function followsOf({ node }: HostStateWatch, pub: SignedPub, names: ReadonlyMap<Identity, string>, query: Query): FollowsAnswer {
   const { follows, blocked } = pub.file
   const search = (query.text('search') ?? '').trim().toLowerCase()
   const shares = pub.signed.shares()

@@ -4,7 +4,7 @@
 import type { GossipNode } from '../../../lib/node/node.js'
 import { fields, Refusal, writing, wrongField, type Route } from '../answer.js'
 import { bodyFieldsOf } from '../api/table.js'
-import { reading } from './reading.js'
+import { reading } from './value-answer.js'
 import { membersOf } from '../state/members.js'
 
 export function membersRoute(node: GossipNode): Route {

@@ -1,5 +1,5 @@
 /**
- * Serves `/metrics` in the text format of Prometheus. Each scrape reads the store and `Watch`.
+ * Serves `/metrics` in the text format of Prometheus. Each scrape reads the store and `HostStateWatch`.
  */
 import { fillingOf } from '../../../lib/host/core/inspect.js'
 import type { NodePeer } from '../../../lib/node/node.js'
@@ -7,17 +7,17 @@ import { atPath, type Route } from '../answer.js'
 import { one, scraperOf, type Add } from '../prometheus.js'
 import { labelOf, peersOf, type Figure } from '../state/traffic.js'
 import { journalFault } from './probes.js'
-import type { Watch } from '../state/host-state.js'
+import type { HostStateWatch } from '../state/host-state.js'
 import { membersOf } from '../state/members.js'
 
-export function metricsRoute(watch: Watch): Route {
+export function metricsRoute(watch: HostStateWatch): Route {
   const scrape = scraperOf(watch.node.host, () => watch.expiry, (add) => {
     for (const define of [healthMetrics, storeMetrics, trafficMetrics, peerMetrics, memberMetrics]) define(add, watch)
   })
   return atPath('metrics', scrape)
 }
 
-function healthMetrics(add: Add, watch: Watch): void {
+function healthMetrics(add: Add, watch: HostStateWatch): void {
   const { store } = watch.node
   add('coherent', '1 while every expected host was heard from.', [], () => one(store.coherent ? 1 : 0))
   add(
@@ -37,7 +37,7 @@ function healthMetrics(add: Add, watch: Watch): void {
   })
 }
 
-function storeMetrics(add: Add, watch: Watch): void {
+function storeMetrics(add: Add, watch: HostStateWatch): void {
   const { store, core: { limits } } = watch.node
   add('names', 'Names in the store.', ['kind'], async () => {
     await watch.directory.current()
@@ -66,7 +66,7 @@ function storeMetrics(add: Add, watch: Watch): void {
   )
 }
 
-function trafficMetrics(add: Add, watch: Watch): void {
+function trafficMetrics(add: Add, watch: HostStateWatch): void {
   const { node: { store }, busBuffer, refusals } = watch
   add('peers', 'Peers that are connected.', [], () => one(store.statistics().peers))
   add('clients', 'Clients (pull-gossip/client) that are connected.', [], () => one(watch.node.listening.clients?.size ?? 0))
@@ -97,7 +97,7 @@ function trafficMetrics(add: Add, watch: Watch): void {
   for (const [key, name, help] of totals) add(name, help, [], () => one(store.statistics()[key]))
 }
 
-function peerMetrics(add: Add, watch: Watch): void {
+function peerMetrics(add: Add, watch: HostStateWatch): void {
   const { node, traffic } = watch
   const labels = (): string[] => [...new Set(peersOf(node).map(({ host }) => labelOf(host)))]
   const peers = (name: string, help: string, value: (peer: NodePeer) => number): void => {
@@ -135,7 +135,7 @@ function peerMetrics(add: Add, watch: Watch): void {
   })
 }
 
-function memberMetrics(add: Add, { node }: Watch): void {
+function memberMetrics(add: Add, { node }: HostStateWatch): void {
   add('members', 'Members of the network, including this host, by state: there, missing or closed.', ['state'], () => {
     const states = membersOf(node).map(({ state }) => state)
     return ['there', 'missing', 'closed'].map((state) => ({

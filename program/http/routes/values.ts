@@ -14,10 +14,10 @@ import type { KindPath } from '../../common/kinds.js'
 import { fields, nameIn, Refusal, writing, wrongField, type Answer, type Request, type Route } from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { deleteOne } from './deletion.js'
-import { kept } from './kept.js'
-import { Note, writeOnce, type Repeated } from './once.js'
+import { kept } from './kept-after-removal.js'
+import { IdempotencyNote, writeOnce, type Repeated } from './idempotent-writes.js'
 import { Query } from '../query.js'
-import { expiryOf, reading } from './reading.js'
+import { expiryOf, reading } from './value-answer.js'
 
 export function valueRoutes(store: Store): Route[] {
   return [
@@ -54,7 +54,7 @@ async function counter(store: Store, name: string, request: Request): Promise<An
     const method = given.has('increment') ? 'increment' : 'decrement'
     const by = given.get(method)
     const options = ending(given)
-    const note = Note.of(store, given, { counter: name, [method]: by as Json })
+    const note = IdempotencyNote.of(store, given, { counter: name, [method]: by as Json })
     repeated = writeOnce(store, note, () => {
       if (big !== null) big[method](bigOf(by), options)
       else small[method](by as number, options)

@@ -12,13 +12,13 @@ import { mismatches, type RefusalReason } from '../../../lib/node/links/link-ref
 import type { ChangeView } from '../../../lib/host/core/change-view.js'
 import { hostsMax, tailMax } from '../../common/limits.js'
 import type { Expiry } from '../../host/certificates.js'
-import type { Pub } from '../../host/pub.js'
-import { DepartedAuthors } from './departed.js'
-import { Directory } from './directory.js'
+import type { SignedPub } from '../../host/signed-pub.js'
+import { DepartedAuthors } from './departed-authors.js'
+import { NameDirectory } from './name-directory.js'
 import { FarLinks } from './far-links.js'
 import { BusBuffer } from './bus-buffer.js'
-import { News } from './news.js'
-import { Traffic } from './traffic.js'
+import { NewsBuffer } from './news-buffer.js'
+import { PeerTraffic } from './traffic.js'
 
 /** A change, and the peer that sent it. `from` is null for a local write. */
 export type Noted = { number: number; at: number; change: ChangeView; from: string | null }
@@ -34,20 +34,20 @@ const bounds = [
   'clientsMax'
 ] as const
 
-export class Watch {
+export class HostStateWatch {
   /** When `coherent` last changed. */
   since = Date.now()
   /** The certificate that expires first, or null. */
   expiry: Expiry | null = null
   readonly busBuffer: BusBuffer
-  readonly news: News
+  readonly news: NewsBuffer
   /** Refused inbound links, by reason. Each starts at 0, so that alerts see the first refusal. */
   readonly refusals = new Map<RefusalReason, number>([...bounds, ...mismatches].map((why) => [why, 0]))
   /** Hosts that ended a session because their journal failed. They stay here until synced. */
   readonly journalless = new Set<string>()
   /** How often the store has emitted `clock`. */
   clockAlarms = 0
-  readonly traffic: Traffic
+  readonly traffic: PeerTraffic
   readonly departed: DepartedAuthors
   readonly farLinks: FarLinks
   /** Changes recorded so far. They are for the page, so names of servers are left out. */
@@ -55,16 +55,16 @@ export class Watch {
   /** The first `hostsMax` hosts that wrote stored changes. */
   readonly hosts = new Set<string>()
   private readonly ring: Noted[] = []
-  private names: Directory | null = null
+  private names: NameDirectory | null = null
 
   /** `pub` is null unless the host is signed. */
-  constructor(readonly node: GossipNode, readonly pub: Pub | null = null) {
+  constructor(readonly node: GossipNode, readonly pub: SignedPub | null = null) {
     const turned = (): void => {
       this.since = Date.now()
     }
     this.busBuffer = new BusBuffer(node)
-    this.news = new News(node)
-    this.traffic = new Traffic(node)
+    this.news = new NewsBuffer(node)
+    this.traffic = new PeerTraffic(node)
     this.departed = new DepartedAuthors(node)
     this.farLinks = new FarLinks(node)
     node.store.on('coherent', turned)
@@ -89,9 +89,9 @@ export class Watch {
   }
 
   /** The index of names. The first access builds it. */
-  get directory(): Directory {
+  get directory(): NameDirectory {
     if (this.names !== null) return this.names
-    const names = new Directory(this.node.store)
+    const names = new NameDirectory(this.node.store)
     this.names = names
     this.node.store.on('change', (change, from) => {
       this.meet(change.host)

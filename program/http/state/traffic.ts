@@ -37,7 +37,7 @@ export type Refused = { code: string; by: 'us' | 'peer'; count: number }
 
 type Past = { sums: Record<Figure, number>; refused: Map<string, Refused> }
 
-export class Traffic {
+export class PeerTraffic {
   /** Totals of closed connections by label, least recently used first. */
   private readonly past = new BoundedMap<string, Past>(trafficHostsMax)
 

@@ -15,7 +15,7 @@ import { connectionOf, replicate, type AnyStream } from '../../../lib/entries/st
 import { createNode, type Transport } from '../../../lib/entries/node.js'
 import { doubleline } from '../../../lib/entries/codec.js'
 import { duplexFaults } from '../../../lib/entries/sim.js'
-import { joined } from '../../../lib/transport/pipe.js'
+import { joined } from '../../../lib/transport/memory-pipe.js'
 import { duplexOf } from '../../../lib/entries/tcp.js'
 import { carries, sideOf } from '../../support/carrier-check.js'
 import { ask, closed, connected, deferred, pair, readAll, soon } from '../../support/loopback.js'

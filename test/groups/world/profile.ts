@@ -1,5 +1,5 @@
 /**
- * Simulates a browser profile and its tabs, with the handover of lib/rooms/page/take.ts.
+ * Simulates a browser profile and its tabs, with the handover of lib/rooms/page/start-takeover.ts.
  */
 import { ignore } from '../../../lib/base/pull.js'
 import type { Device, GroupRooms, GroupStore, TabChannel, TakeFrom, Versioned } from '../../../lib/groups/device.js'

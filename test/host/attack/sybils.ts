@@ -9,7 +9,7 @@
  * test.
  */
 import { replicaOf } from '../../../lib/sim/checks/check.js'
-import { entriesIn } from '../../../lib/sim/checks/bounds.js'
+import { entriesIn } from '../../../lib/sim/checks/peer-cost-bounds.js'
 import { sessions as fairSessions } from '../../../lib/sim/checks/all.js'
 import { Network, pairsOf } from '../../../lib/entries/sim.js'
 import type { SimHost } from '../../../lib/entries/sim.js'

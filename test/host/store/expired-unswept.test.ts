@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Query, Store } from '../../../index.js'
-import { Directory } from '../../../program/http/state/directory.js'
+import { NameDirectory } from '../../../program/http/state/name-directory.js'
 import { sceneOf } from '../../client/stories.js'
 import { ann, hostOf } from '../../signed/hosts.js'
 import { Clock } from '../../support/clock.js'
@@ -69,7 +69,7 @@ test("counts no expired name in the program's lists when the clock has jumped", 
   let aheadMs = 0
   const store = storeAt(clock, 'a', { now: () => clock.date() + aheadMs })
   fill(store, 4)
-  const directory = new Directory(store)
+  const directory = new NameDirectory(store)
   await directory.current()
   aheadMs = 60_000
   const { found, names } = await directory.list({ text: '', kind: null, isServer: true }, { prefix: '', offset: 0, limit: 9 })

@@ -12,7 +12,7 @@ import {
   type Store,
   type StoreOptions
 } from '../../../index.js'
-import { jsonOf } from '../../../lib/protocol/wire/ascii.js'
+import { jsonOf } from '../../../lib/protocol/wire/ascii-escape.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer, storeAt, storesAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'

@@ -6,7 +6,7 @@
 /** `fields` are all places that were compared. `found` has an example for each place that differs. */
 export type Comparison = { fields: Set<string>; found: Map<string, string> }
 
-/** `skipped` has classes, as in `Texts`, and fields, as in `Log.hashKey`. Functions count as equal. */
+/** `skipped` has classes, as in `NameTexts`, and fields, as in `Log.hashKey`. Functions count as equal. */
 export function differences(left: unknown, right: unknown, skipped: ReadonlySet<string>): Comparison {
   const comparison: Comparison = { fields: new Set(), found: new Map() }
   const seen = new Map<object, object>()

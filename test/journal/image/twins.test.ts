@@ -37,7 +37,7 @@ test('a start from an image leaves every field as a start without it does', slow
     t.deepEqual(faults, [], `seed ${seed} of ${toldOf(seeds)}`)
     for (const field of fields) compared.add(field)
   }
-  t.ok(compared.has('Quota.$unknownBytes') && compared.has('Footprints.$removals'), 'private fields are compared')
+  t.ok(compared.has('Quota.$unknownBytes') && compared.has('MemoryFootprints.$removals'), 'private fields are compared')
 })
 
 const [unsigned, signed, alone] = [2, 1, 6]

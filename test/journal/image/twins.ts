@@ -5,8 +5,8 @@
 import { createBus, createGossip, createStore, bigint, type Store } from '../../../index.js'
 import { hiddenIdentitiesOf } from '../../../lib/host/core/hidden-identities.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
-import { scanFile } from '../../../lib/journal/file/reading.js'
-import { inMemory, Scan } from '../../../lib/journal/file/records.js'
+import { scanFile } from '../../../lib/journal/file/read-records.js'
+import { inMemory, RecordScan } from '../../../lib/journal/file/records.js'
 import type { Change } from '../../../lib/protocol/log/change.js'
 import { cellKey, nameKey } from '../../../lib/protocol/persistence/entries.js'
 import type { Entry, Journal } from '../../../lib/protocol/persistence/journal.js'
@@ -39,10 +39,10 @@ const mayDiffer = {
     'CellBlock.expires',
     'NameBlock.groups',
     'NameBlock.twins',
-    'Texts.strings',
-    'Texts.packed',
-    'Texts.starts',
-    'Texts.written'
+    'NameTexts.strings',
+    'NameTexts.packed',
+    'NameTexts.starts',
+    'NameTexts.written'
   ],
   'an image leaves bodies encoded until they are read; `contentsOf` reads them': ['CellBlock.bodies', 'CellBlock.frozen'],
   'after an image, arrivals go on above those of the earlier process; `contentsOf` has their order': [
@@ -60,13 +60,13 @@ const mayDiffer = {
   ],
   'caches of the last lookup': ['Cells.$cached', 'Names.$cached', 'Names.$group', 'Names.$text', 'Names.$hash', 'Names.$row'],
   'the twins have different journals and clocks': ['JournalWriter.journal', 'VirtualClock'],
-  'the reference gets no removals from before the image; the plain start checks the scrub': ['Erasures', 'Scrubber'],
+  'the reference gets no removals from before the image; the plain start checks the scrub': ['ErasureCounts', 'Scrubber'],
   'these count steps, and are compared only with their own earlier values': [
     'Quota.askMoves',
     'Quota.$bytesUntilGrowth',
     'ComparisonLimit.made'
   ],
-  'a cache that the search for superseded cells fills': ['Shares.$shares.summary']
+  'a cache that the search for superseded cells fills': ['IdentityShares.$shares.summary']
 }
 const skipped = new Set(Object.values(mayDiffer).flat())
 
@@ -258,7 +258,7 @@ function visit(store: Store, name: string): void {
 
 /** Where the record with the image's key ends. */
 function endOfKey(bytes: Uint8Array): number {
-  const scan = new Scan(bytes)
+  const scan = new RecordScan(bytes)
   let end = 0
   for (let mark = scan.next(); mark !== null; mark = scan.next())
     if (mark === 's' && scan.text.includes('imageKey')) end = scan.at

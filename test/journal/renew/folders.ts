@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { bigint, createStore, type Store, type StoreOptions } from '../../../index.js'
 import { promiseOf } from '../../../lib/host/core/journal-closer.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
-import { Snapshot } from '../../../lib/journal/file/snapshot.js'
+import { ReadOnlySnapshot } from '../../../lib/journal/file/read-only-snapshot.js'
 import { openJournal, type Journal } from '../../../lib/entries/journal.js'
 import { scratchFolder } from '../../support/scratch.js'
 
@@ -32,7 +32,7 @@ export function close(journal: Journal): Promise<void> {
 }
 
 export function entriesIn(folder: string): Entries {
-  const [entries, snapshot] = [new Map<string, string>(), new Snapshot(folder)]
+  const [entries, snapshot] = [new Map<string, string>(), new ReadOnlySnapshot(folder)]
   snapshot.load((key, value) => (value === null ? entries.delete(key) : entries.set(key, value)))
   snapshot.close()
   return entries

@@ -3,9 +3,9 @@
  */
 import { Anchors } from '../../../lib/private/anchors/anchors.js'
 import { AnchorComparison } from '../../../lib/private/anchors/comparison.js'
-import { RepairExchange } from '../../../lib/private/anchors/exchange.js'
-import { Mark } from '../../../lib/private/anchors/mark.js'
-import { MemberNames } from '../../../lib/private/anchors/member-names.js'
+import { RepairExchange } from '../../../lib/private/anchors/repair-exchange.js'
+import { LastWritesMark } from '../../../lib/private/anchors/last-writes-mark.js'
+import { MemberNameRules } from '../../../lib/private/anchors/member-name-rules.js'
 import { OfflineWrites } from '../../../lib/private/anchors/offline-writes.js'
 import { RepairPlan } from '../../../lib/private/anchors/repair-plan.js'
 import { AnchorDelay } from '../../../lib/private/anchors/anchor-delay.js'
@@ -41,14 +41,14 @@ export const replace = replacerOf({
   'whether a number is taken': method(AuthorNumbers, (it) => it['isTaken']),
   "the options of a member's core": method(Group, (it) => it.adapt),
   'the encryption of a core': method(Group, (it) => it.attach),
-  'how far a clear believes the vector': method(MemberNames, (it) => it.completeUpto),
-  'the expiry of markers': method(MemberNames, (it) => it.markerExpiryOf),
-  'the last write that a user waits for': getter(MemberNames, (it) => it.lastWrite),
+  'how far a clear believes the vector': method(MemberNameRules, (it) => it.completeUpto),
+  'the expiry of markers': method(MemberNameRules, (it) => it.markerExpiryOf),
+  'the last write that a user waits for': getter(MemberNameRules, (it) => it.lastWrite),
   'the writing of an anchor': method(Anchors, (it) => it['write']),
   'the anchor at close': method(Anchors, (it) => it['close']),
   'whether a member is settled': getter(Anchors, (it) => it.isSettled),
   'the difference to an anchor': method(AnchorComparison, (it) => it.differenceTo),
-  'the gaps in a mark': method(Mark, (it) => it['edgesOf']),
+  'the gaps in a mark': method(LastWritesMark, (it) => it['edgesOf']),
   'the base of an anchor': method(OfflineWrites, (it) => it['baseOf']),
   'the names that a peer has changed': method(OfflineWrites, (it) => it.hear),
   'the exchange after a visit': method(RepairPlan, (it) => it.afterVisit),

@@ -3,7 +3,7 @@
  */
 import pull from 'pull-stream'
 import type { Through } from '../../../lib/base/pull.js'
-import { jsonOf } from '../../../lib/protocol/wire/ascii.js'
+import { jsonOf } from '../../../lib/protocol/wire/ascii-escape.js'
 
 /** A message of a session, as JSON. */
 export type Wired = Record<string, unknown>

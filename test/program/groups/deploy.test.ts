@@ -10,10 +10,10 @@ import { AdmissionFile } from '../../../lib/admission/file.js'
 import { Operator } from '../../../lib/admission/operator.js'
 import { defaultQuota } from '../../../lib/admission/rules.js'
 import type { Owner } from '../../../lib/entries/pub.js'
-import { addressBehind } from '../../../lib/transport/forwarded.js'
+import { addressBehind } from '../../../lib/transport/x-forwarded-for.js'
 import { limitsOf } from '../../../program/common/flags.js'
 import { bytesIn } from '../../../program/common/parse-size.js'
-import { Proxies } from '../../../program/groups/proxies.js'
+import { TrustedProxies } from '../../../program/groups/trusted-proxies.js'
 import { run, says } from '../../support/built.js'
 import { eventually } from '../../support/deadline.js'
 import { notOnWindows } from '../../support/platform.js'
@@ -160,7 +160,7 @@ test('warns at each command, not only the first, while no pub has used the folde
 })
 
 test('finds the member when proxies are chained, add ports, or use IPv6', (t) => {
-  const proxies = new Proxies(['10.0.0.0/8', '[fd00::1] localhost'])
+  const proxies = new TrustedProxies(['10.0.0.0/8', '[fd00::1] localhost'])
   const cases = [
     ['::ffff:10.0.0.5', '192.0.2.9, 192.0.2.1:5000, 10.1.1.1', '192.0.2.1'],
     ['fd00::1', '[2001:db8::1]:443', '2001:db8::1'],
@@ -170,7 +170,7 @@ test('finds the member when proxies are chained, add ports, or use IPv6', (t) =>
   ] as const
   for (const [peer, header, member] of cases) t.equal(addressBehind(peer, header, (one) => proxies.has(one)), member)
   for (const text of ['haproxy', 'true', '10.0.0.5:80', '10.0.0.0/33', '10.0.0.0/', '0.0.0.0/0'])
-    t.throws(() => new Proxies([text]), /--trust-proxy/, text)
+    t.throws(() => new TrustedProxies([text]), /--trust-proxy/, text)
   t.end()
 })
 

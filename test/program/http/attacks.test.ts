@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
 import { batchNamesMax, connectionsMax, watchersMax } from '../../../program/common/limits.js'
-import { Host } from '../../../program/host/endpoints.js'
+import { ServedNode } from '../../../program/host/endpoints.js'
 import { EventStream } from '../../../program/http/event-stream.js'
 import { HttpServer } from '../../../program/http/server.js'
 import { createNode } from '../../../lib/entries/node.js'
@@ -21,8 +21,8 @@ import { scratchFolder } from '../../support/scratch.js'
 /** A host whose HTTP may write; closed with the test. */
 async function opened(
   t: Test
-): Promise<{ host: Host; port: number; ask: (path: string, more?: RequestInit) => Promise<Response> }> {
-  const host = new Host(createNode({ host: 'α', mesh: true }))
+): Promise<{ host: ServedNode; port: number; ask: (path: string, more?: RequestInit) => Promise<Response> }> {
+  const host = new ServedNode(createNode({ host: 'α', mesh: true }))
   t.teardown(() => host.close())
   await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: [] } }, null)
   const ask = (path: string, more: RequestInit = {}): Promise<Response> => fetch(`${host.url ?? ''}${path}`, more)
@@ -243,7 +243,7 @@ test('refuses an invalid key and an empty token, without printing them', async (
 })
 
 test('counts refused links in the metrics, by the limit that they exceeded', async (t) => {
-  const host = new Host(createNode({ host: 'α', mesh: true, listen: 'tcp://127.0.0.1:0', limits: { pendingMax: 1 } }))
+  const host = new ServedNode(createNode({ host: 'α', mesh: true, listen: 'tcp://127.0.0.1:0', limits: { pendingMax: 1 } }))
   t.teardown(() => host.close())
   await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: false, names: [] } }, null)
   await host.node.ready()

@@ -4,7 +4,7 @@
 import test from 'tape'
 import { createStore, link, type Store } from '../../../index.js'
 import { rowOf } from '../../../program/http/routes/status.js'
-import { Directory } from '../../../program/http/state/directory.js'
+import { NameDirectory } from '../../../program/http/state/name-directory.js'
 import { Chance } from '../../../lib/sim/chance.js'
 import { Clock } from '../../support/clock.js'
 
@@ -13,7 +13,7 @@ const everything = { text: '', kind: null, isServer: true }
 test('names stay in order while some come and others go', async (t) => {
   const chance = new Chance(Number(process.env['SEED'] ?? 1))
   const store = createStore({ host: 'α' })
-  const [directory, plain] = [new Directory(store), new Set<string>()]
+  const [directory, plain] = [new NameDirectory(store), new Set<string>()]
   const title = (): { kind: string; name: string } => ({
     kind: ['counter', 'set'][chance.whole(0, 1)] ?? '',
     name: `n${chance.whole(0, 999)}`
@@ -52,9 +52,9 @@ test('names stay in order while some come and others go', async (t) => {
 test('updates a search with names that are added while it is built', async (t) => {
   const store = createStore({ host: 'α' })
   for (let i = 0; i < 8_000; i += 1) store.counter(`old/${i}`).increment()
-  const directory = new Directory(store)
+  const directory = new NameDirectory(store)
   t.ok(directory.size < 8_000, 'others have their turn before all are sorted')
-  const search = (): ReturnType<Directory['list']> => (
+  const search = (): ReturnType<NameDirectory['list']> => (
     directory.list({ ...everything, text: 'NEW', kind: 'counter' }, { prefix: '', offset: 0, limit: 2 })
   )
   const first = search()

@@ -6,7 +6,7 @@ import { link } from '../../../index.js'
 import { addedKinds } from '../../../program/http/routes/added-kinds.js'
 import { routesOf } from '../../../program/http/routes/all.js'
 import { HttpServer } from '../../../program/http/server.js'
-import { Watch } from '../../../program/http/state/host-state.js'
+import { HostStateWatch } from '../../../program/http/state/host-state.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { expiringCounter } from '../../../lib/entries/kinds.js'
 import { nodeOf } from '../../support/nodes.js'
@@ -17,7 +17,7 @@ const session = '_server/session/4f1c'
 /** Serves one node twice: with the access rules of HTTP, and without any, as on the socket. */
 async function hostOf(t: Test): Promise<{ store: Store; http: number; socket: number }> {
   const node = nodeOf(t, 'host', { kinds: addedKinds, mesh: 'passive', limits: { unknownBytesMax: 1 } })
-  const routes = routesOf(new Watch(node))
+  const routes = routesOf(new HostStateWatch(node))
   const [http = 0, socket = 0] = await Promise.all([{}, null].map((guard) => {
     const server = new HttpServer({ routes, writer: true, guard })
     t.teardown(() => server.close())

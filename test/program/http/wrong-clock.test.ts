@@ -4,7 +4,7 @@
 import test from 'tape'
 import { routesOf } from '../../../program/http/routes/all.js'
 import { HttpServer } from '../../../program/http/server.js'
-import { Watch } from '../../../program/http/state/host-state.js'
+import { HostStateWatch } from '../../../program/http/state/host-state.js'
 import { Clock, doneIn } from '../../support/clock.js'
 import { createNode } from '../../../lib/entries/node.js'
 import { events, until } from '../../support/requests.js'
@@ -14,7 +14,7 @@ test('sends a name again when a corrected clock undoes its expiry, and then its 
   let aheadMs = 0
   const node = createNode({ host: 'alpha', time: clock, now: () => clock.date() + aheadMs })
   t.teardown(() => doneIn(clock, 60_000, node.close()))
-  const server = new HttpServer({ routes: routesOf(new Watch(node)), writer: false, guard: null })
+  const server = new HttpServer({ routes: routesOf(new HostStateWatch(node)), writer: false, guard: null })
   t.teardown(() => server.close())
   const { text } = events(t, await server.listen('127.0.0.1', 0), '/events?names=calls')
   const heard = (): string[] =>

@@ -11,7 +11,7 @@ import type { Change } from '../../../lib/protocol/log/change.js'
 import { Network } from '../../../lib/entries/sim.js'
 import type { SimHost } from '../../../lib/entries/sim.js'
 import { replicaOf } from '../../../lib/sim/checks/check.js'
-import { messagesIn } from '../../../lib/sim/checks/frames.js'
+import { messagesIn } from '../../../lib/sim/checks/message-reader.js'
 import { slow } from '../../support/slow.js'
 
 /** What went over a link: all bytes, the messages of audits with their bytes, and changes. */

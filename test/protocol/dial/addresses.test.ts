@@ -181,7 +181,7 @@ test('looks for hosts at a shared address soon when a link falls silent', (t) =>
   a.dial.hear(first, { choice: 0, keeps: true, uris: ['m:b'] }, 301)
   a.dial.tick(1_301)
   a.meet(a.dialled('m:balancer'), 'c', 1_302)
-  const seeker = a.dial['dialler'].targets.seeker('m:balancer')
+  const seeker = a.dial['scheduler'].targets.seeker('m:balancer')
   if (seeker === undefined) return t.fail('others are looked for')
   const now = 60_000
   seeker.dialAt = now + 20_000

@@ -63,8 +63,8 @@ export const dialMutations: readonly Mutation[] = [
     patches: [replace('what follows when a link to a peer ends', (real) =>
       function(link, host, end, ...rest) {
         real.call(this, link, host, end, ...rest)
-        const target = this['dialler'].targets.kept(host)
-        if (end.left && target !== undefined) this['dialler'].abandon(target)
+        const target = this['scheduler'].targets.kept(host)
+        if (end.left && target !== undefined) this['scheduler'].abandon(target)
       })]
   },
   {
@@ -73,7 +73,7 @@ export const dialMutations: readonly Mutation[] = [
     patches: [replace('how a link message is handled', (real) =>
       function(link, message, now) {
         real.call(this, link, message, now)
-        const target = this['dialler'].targets.kept(link.peer?.host ?? '')
+        const target = this['scheduler'].targets.kept(link.peer?.host ?? '')
         if (target !== undefined) target.advertised = message.uris
       })]
   },

@@ -6,7 +6,7 @@ import test from 'tape'
 import { bigint, integer } from '../../../index.js'
 import { CounterKind } from '../../../lib/protocol/kinds/counter.js'
 import { bigintOf } from '../../../lib/protocol/kinds/bigint.js'
-import { OwnCounterKind } from '../../../lib/protocol/kinds/own-counter.js'
+import { CustomNumberCounterKind } from '../../../lib/protocol/kinds/custom-number-counter.js'
 import { TextKind } from '../../../lib/protocol/kinds/json-body.js'
 import { holds } from '../../support/property.js'
 
@@ -139,7 +139,7 @@ test('rejects bodies that no counter can have written', (t) => {
 })
 
 test('sends a body without a minus as a plain number, which means the same as the pair', (t) => {
-  const money = new OwnCounterKind({ ...integers.numbers, name: 'money' }, { bodyBytesMax: 1_000, depthMax: 8 })
+  const money = new CustomNumberCounterKind({ ...integers.numbers, name: 'money' }, { bodyBytesMax: 1_000, depthMax: 8 })
   for (
     const [kind, pair, packed] of [
       [integers, [5, 0], 5],

@@ -7,7 +7,7 @@ import type { Author } from '../../../lib/protocol/log/author.js'
 import type { Change } from '../../../lib/protocol/log/change.js'
 import { Log } from '../../../lib/protocol/log/log.js'
 import type { Name } from '../../../lib/protocol/log/names.js'
-import { Members } from '../../../lib/host/store/handles/set-cache.js'
+import { SetCache } from '../../../lib/host/store/handles/set-cache.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt, storesAt } from '../../support/stores.js'
 import { refuses, thrown } from '../../support/thrown.js'
@@ -211,7 +211,7 @@ test('applies a change in time that is linear in the cells of its element, not q
 test('reads a set of many authors in time that is linear in its cells, not quadratic', (t) => {
   const count = 400
   const { name, looks } = crowd(count, (i) => `=${i}`)
-  t.equal(new Members(kind, { isClosed: false }).of(name).size, count)
+  t.equal(new SetCache(kind, { isClosed: false }).of(name).size, count)
   t.ok(looks() < 40 * count, `${looks()} looks for ${count} elements`)
   t.end()
 })

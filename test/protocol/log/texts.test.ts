@@ -4,8 +4,8 @@
  */
 import fc from 'fast-check'
 import test from 'tape'
-import { blockRows } from '../../../lib/protocol/log/rows.js'
-import { Texts } from '../../../lib/protocol/log/name-texts.js'
+import { blockRows } from '../../../lib/protocol/log/row-allocator.js'
+import { NameTexts } from '../../../lib/protocol/log/name-texts.js'
 import { heapAfterGc } from '../../support/gc.js'
 import { character, holds } from '../../support/property.js'
 import { slow } from '../../support/slow.js'
@@ -18,7 +18,7 @@ const step = fc.oneof(
 )
 
 /** Writes a text in the same way as `Names`. */
-function write(texts: Texts, i: number, string: string): void {
+function write(texts: NameTexts, i: number, string: string): void {
   texts.strings ??= []
   texts.strings[i] = string
 }
@@ -28,7 +28,7 @@ test('reads and finds the same texts as an array of strings', (t) => {
     t,
     'after every step',
     fc.property(fc.array(step, { maxLength: 60 }), text, (steps, other) => {
-      const [texts, strings] = [new Texts(), new Map<number, string>()]
+      const [texts, strings] = [new NameTexts(), new Map<number, string>()]
       return steps.every(({ act, i, text: given }) => {
         if (act === 'pack') texts.pack()
         else if (act === 'remove') {
@@ -47,7 +47,7 @@ test('reads and finds the same texts as an array of strings', (t) => {
 })
 
 test('packs a block only at every 64th removal when names are added and removed', (t) => {
-  const texts = new Texts()
+  const texts = new NameTexts()
   for (let i = 0; i < 4; i += 1) write(texts, i, `name ${i}`)
   texts.pack()
   let packed = 0
@@ -65,7 +65,7 @@ test('packs a block only at every 64th removal when names are added and removed'
 })
 
 test('frees the memory of removed texts when other texts of their block stay', slow, (t) => {
-  const texts = new Texts()
+  const texts = new NameTexts()
   const before = heapAfterGc()
   for (let i = 0; i < blockRows; i += 1) write(texts, i, String(i).repeat(10_000).slice(0, 10_000))
   texts.pack()

@@ -2,11 +2,11 @@
  * Plants bugs in the follow graph, against the invariants of lib/signed/graph-signing.ts.
  */
 import { FollowExchange } from '../../../lib/protocol/signed/follows.js'
-import { Refetches } from '../../../lib/protocol/signed/refetches.js'
+import { RefetchAllowance } from '../../../lib/protocol/signed/refetch-allowance.js'
 import { SignedSession } from '../../../lib/protocol/signed/signed-session.js'
 import { Backlog } from '../../../lib/protocol/sync/backlog.js'
 import { GraphExchange, GraphSigning } from '../../../lib/signed/graph-signing.js'
-import { Reach } from '../../../lib/signed/reach.js'
+import { FollowReach } from '../../../lib/signed/follow-reach.js'
 import type { Mutation } from '../../sim/mutations.js'
 import { replacerOf } from '../../sim/plant.js'
 import { method } from '../../sim/spot.js'
@@ -22,10 +22,10 @@ const replace = replacerOf({
   'what a session does when the reach changes': method(GraphExchange, (it) => it.note),
   'whether a change is sent on request': method(Backlog, (it) => it['canResend']),
   'which changes of an author are sent': method(Backlog, (it) => it['serveAuthor']),
-  'which repeats a follow excuses': method(Refetches, (it) => it.excuse),
+  'which repeats a follow excuses': method(RefetchAllowance, (it) => it.excuse),
   "what a session expects after the peer's follow": method(FollowExchange, (it) => it['expectStrays']),
   'what becomes of refusals after an unfollow': method(SignedSession, (it) => it['reviewRefusals']),
-  'whether an edit of a list needs no walk': method(Reach, (it) => it.absorb)
+  'whether an edit of a list needs no walk': method(FollowReach, (it) => it.absorb)
 })
 
 const failsSome = (history: (seed: number) => string[]) => (): boolean =>
@@ -95,7 +95,7 @@ export const graphMutations: Mutation[] = [
     name: 'no unfollow of an identity in reach causes a walk',
     story: failsSome(reachHistory),
     patches: [replace('whether an edit of a list needs no walk', (real) =>
-      function(this: Reach, edit) {
+      function(this: FollowReach, edit) {
         return real.call(this, edit) || !edit.isAdded
       })]
   }

@@ -4,7 +4,7 @@
 import type { Groups } from '../../../lib/entries/groups.js'
 import { PageDevice } from '../../../lib/groups/page/device.js'
 import { createGroups } from '../../../lib/groups/page/index.js'
-import { takeRooms } from '../../../lib/rooms/page/take.js'
+import { takeRooms } from '../../../lib/rooms/page/start-takeover.js'
 
 const errors: string[] = []
 let groups: Groups

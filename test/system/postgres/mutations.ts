@@ -2,17 +2,17 @@
  * Lists bugs to plant, in the code or in the SQL, each with the story that finds it.
  */
 import type { Work } from '../../../lib/base/slices.js'
-import { Feed } from '../../../lib/postgres/feed.js'
+import { ChangeFeed } from '../../../lib/postgres/change-feed.js'
 import { LogJournal } from '../../../lib/postgres/log-journal.js'
 import { RoomLog } from '../../../lib/postgres/room-log.js'
-import { DeadLines } from '../../../lib/postgres/rows/dead-lines.js'
-import { Expiries } from '../../../lib/postgres/rows/expiries.js'
-import { Packer } from '../../../lib/postgres/rows/packer.js'
-import { Replay } from '../../../lib/postgres/rows/replay.js'
+import { ObsoleteLines } from '../../../lib/postgres/rows/obsolete-lines.js'
+import { LineExpiries } from '../../../lib/postgres/rows/expiries.js'
+import { RowPacker } from '../../../lib/postgres/rows/packer.js'
+import { RowReplay } from '../../../lib/postgres/rows/replay.js'
 import { SharedRooms } from '../../../lib/postgres/shared-rooms.js'
 import { Database } from '../../../lib/postgres/sql/database.js'
-import { installSql } from '../../../lib/postgres/sql/install.js'
-import { Tables } from '../../../lib/postgres/sql/tables.js'
+import { installSql } from '../../../lib/postgres/sql/install-schema.js'
+import { RoomTables } from '../../../lib/postgres/sql/room-tables.js'
 import { JournalWriter } from '../../../lib/protocol/persistence/writer.js'
 import { Replica } from '../../../lib/protocol/replica/replica.js'
 import { replacerOf, type Patch } from '../../sim/plant.js'
@@ -26,21 +26,21 @@ const replace = replacerOf({
   'what follows a lost cursor': method(RoomLog, (it) => it['forgetLog']),
   'what a compaction reads first': method(RoomLog, (it) => it['readForCompaction']),
   'whether a server has missed expiries': method(RoomLog, (it) => it['hasMissedExpiries']),
-  'whether a scrub is still needed': method(DeadLines, (it) => it.areGoneFrom),
-  'what a compaction holds': method(Packer, (it) => it.all),
-  'the timeline in a row': method(Packer, (it) => it['timelineOf']),
-  'the claims in a row': method(Packer, (it) => it['takeClaims']),
-  'the extensions in a row': method(Packer, (it) => it['takeExtensions']),
-  "a line's expiry": method(Expiries, (it) => it.endOf),
-  "a line's use": method(Expiries, (it) => it['extend']),
-  'whether a use has ended': method(Replay, (it) => it['hasEnded']),
+  'whether a scrub is still needed': method(ObsoleteLines, (it) => it.areGoneFrom),
+  'what a compaction holds': method(RowPacker, (it) => it.all),
+  'the timeline in a row': method(RowPacker, (it) => it['timelineOf']),
+  'the claims in a row': method(RowPacker, (it) => it['takeClaims']),
+  'the extensions in a row': method(RowPacker, (it) => it['takeExtensions']),
+  "a line's expiry": method(LineExpiries, (it) => it.endOf),
+  "a line's use": method(LineExpiries, (it) => it['extend']),
+  'whether a use has ended': method(RowReplay, (it) => it['hasEnded']),
   'whether an event waits': method(JournalWriter, (it) => it.awaits),
   'how a change is stored': method(Replica, (it) => it.learn),
-  'whether polls have a break': method(Feed, (it) => it['isBreak']),
+  'whether polls have a break': method(ChangeFeed, (it) => it['isBreak']),
   'what follows a changed room': method(SharedRooms, (it) => it['takeHead']),
   'what a stale server does': method(SharedRooms, (it) => it['sendUsersAway']),
-  'how rows are appended': method(Tables, (it) => it.append),
-  'how an author is taken': method(Tables, (it) => it.takeAuthor),
+  'how rows are appended': method(RoomTables, (it) => it.append),
+  'how an author is taken': method(RoomTables, (it) => it.takeAuthor),
   'how a statement runs': method(Database, (it) => it.query<unknown>)
 })
 

@@ -8,7 +8,7 @@ import type { Change } from '../../../protocol/log/change.js'
 import type { Name } from '../../../protocol/log/names.js'
 import type { Replica } from '../../../protocol/replica/replica.js'
 import type { Session } from '../../../protocol/sync/session.js'
-import { Handover } from './budget-handover.js'
+import { BudgetHandover } from './budget-handover.js'
 import type { BudgetWriter } from './budget-writer.js'
 
 /**
@@ -19,7 +19,7 @@ import type { BudgetWriter } from './budget-writer.js'
 const returnsMax = 3
 
 export class BudgetClosing {
-  readonly handover: Handover
+  readonly handover: BudgetHandover
   /** Whether this host cannot use its rights again: they go to a peer. */
   readonly #isLeaving: boolean
   /** The rights that this host keeps for its next start, by name id. */
@@ -38,7 +38,7 @@ export class BudgetClosing {
     private readonly writer: BudgetWriter,
     leave: boolean
   ) {
-    this.handover = new Handover(replica.sessions, kind.kind)
+    this.handover = new BudgetHandover(replica.sessions, kind.kind)
     this.#isLeaving = replica.writer === null || leave
   }
 

@@ -13,7 +13,7 @@ import type { Closing } from '../../../protocol/wire/message.js'
 /** A host that stays must be fewer links away. If all hosts close, the search takes so many rounds. */
 const hopsMax = 9
 
-export class Handover {
+export class BudgetHandover {
   #own: Closing = [0, false]
   /** The last notice for each peer. */
   readonly #told = new Map<Session, Closing>()

@@ -8,29 +8,29 @@ import { follows, registers, type RegisterWrite } from '../../../protocol/kinds/
 import type { Name } from '../../../protocol/log/names.js'
 import type { Incoming, StampWatcher } from '../../../protocol/replica/incoming.js'
 import type { Core } from '../../core/core.js'
-import { LaterWrites } from './later-writes.js'
+import { WritesAfterSkew } from './writes-after-skew.js'
 
 /** The pause between two alarms. */
 const quietMs = 3_600_000
 
 export class FutureStamps implements StampWatcher {
-  readonly #laterWrites: LaterWrites
+  readonly #afterSkew: WritesAfterSkew
   #quietUntil = -Infinity
 
   constructor(private readonly core: Core) {
-    this.#laterWrites = new LaterWrites(core.replica)
+    this.#afterSkew = new WritesAfterSkew(core.replica)
   }
 
   refuse(change: Incoming, body: unknown): void {
     if (change.kind.kind !== registers.kind) return
     this.#alarm(change, body as RegisterWrite)
-    this.#laterWrites.refuse(change)
+    this.#afterSkew.refuse(change)
   }
 
   prepare(change: Incoming, body: unknown, name: Name | undefined): boolean {
     if (change.kind.kind !== registers.kind) return false
     this.#alarm(change, body as RegisterWrite, name)
-    return this.#laterWrites.repeatAbove(change, body as RegisterWrite, name)
+    return this.#afterSkew.repeatAbove(change, body as RegisterWrite, name)
   }
 
   /** A stamp does not show which clock is wrong. Groups compare theirs with the pub's instead. */

@@ -6,9 +6,9 @@ import type { Due } from '../../../base/deadline-heap.js'
 import type { Work } from '../../../base/slices.js'
 import { Expiry } from '../../../protocol/log/name-expiry.js'
 import type { BasicStore } from '../basic-store.js'
-import { catalogOf, type Catalog } from './catalog.js'
-import type { NameFeed } from './name-feed.js'
-import { removeSteps } from './sources.js'
+import { catalogOf, type QueryCatalog } from './query-catalog.js'
+import type { NameChangeFeed } from './name-change-feed.js'
+import { removeSteps } from './row-sources.js'
 
 /** A long sweep would make each caller collect the same deadlines. So that pauses, by their number. */
 const deadlinesPerMs = 1_000
@@ -16,7 +16,7 @@ const deadlinesPerMs = 1_000
 /** The removal that is running, and when the next one may begin. */
 type Removals = { running: Promise<void> | null; nextAt: number }
 
-const byCatalog = /* @__PURE__ */ new WeakMap<Catalog, Removals>()
+const byCatalog = /* @__PURE__ */ new WeakMap<QueryCatalog, Removals>()
 
 /** Resolves once the expired names have left the index. A few leave during the call. */
 export function removeExpired(store: BasicStore): Promise<void> {
@@ -32,7 +32,7 @@ export function removeExpired(store: BasicStore): Promise<void> {
   return removals.running ?? Promise.resolve()
 }
 
-function* touch(feed: NameFeed, due: readonly Due[]): Work {
+function* touch(feed: NameChangeFeed, due: readonly Due[]): Work {
   for (const one of due) {
     if (one instanceof Expiry && one.heapIndex >= 0 && one.ended !== true) feed.touch(one.name)
     yield removeSteps

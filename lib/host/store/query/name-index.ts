@@ -1,6 +1,6 @@
 /**
  * Keeps the listed names of a host in order, for `names`, `entries`, queries, clients and the
- * program. It holds only names under the prefixes that were read (scopes.ts).
+ * program. It holds only names under the prefixes that were read (index-scopes.ts).
  *
  * A sliding window has one name in the log for each period. The index holds one of them.
  */
@@ -9,14 +9,14 @@ import type { Slicer, Work } from '../../../base/slices.js'
 import type { RegisterKind } from '../../../protocol/kinds/register.js'
 import { copyOf, scanNames, scanSteps } from '../../../protocol/log/name-scan.js'
 import { groupIn, type Name, type NameBlock, type Names } from '../../../protocol/log/names.js'
-import { blockBits, blockRows, offsetOf } from '../../../protocol/log/rows.js'
+import { blockBits, blockRows, offsetOf } from '../../../protocol/log/row-allocator.js'
 import { endsAt } from '../../../protocol/replica/lifetime.js'
-import { isListed } from '../../../protocol/replica/listing.js'
+import { isListed } from '../../../protocol/replica/name-visibility.js'
 import type { BasicStore } from '../basic-store.js'
 import { keyOf } from '../listeners.js'
 import type { Named } from '../names.js'
-import type { NameFeed, NameReader } from './name-feed.js'
-import { Scopes } from './scopes.js'
+import type { NameChangeFeed, NameReader } from './name-change-feed.js'
+import { IndexScopes } from './index-scopes.js'
 import { SortedRows, type RowKeys } from './sorted-rows.js'
 
 /**
@@ -57,7 +57,7 @@ export class NameIndex implements NameReader, RowKeys {
   readonly waiting = new Set<() => void>()
   readonly followers = new Set<RowFollower>()
   readonly #names: Names
-  readonly #scopes = new Scopes()
+  readonly #scopes = new IndexScopes()
   /** The state of each row, by block. */
   readonly #states: (Uint16Array | undefined)[] = []
   /** The state of the values of each known kind. */
@@ -70,7 +70,7 @@ export class NameIndex implements NameReader, RowKeys {
   #expiredAt = -Infinity
   #isFed = false
 
-  constructor(private readonly store: BasicStore, private readonly feed: NameFeed, private readonly slicer: Slicer) {
+  constructor(private readonly store: BasicStore, private readonly feed: NameChangeFeed, private readonly slicer: Slicer) {
     this.#names = store.replica.log.names
     this.#titled = [...store.opened].filter(([, opened]) => opened.titleOf !== undefined).map(([kind]) => kind)
   }

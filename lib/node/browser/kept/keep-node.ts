@@ -7,10 +7,10 @@
 import { misuse, shown } from '../../../base/errors.js'
 import type { PublishedHandle } from '../../../base/published.js'
 import type { Schema } from '../../../base/schema.js'
-import { databaseOf } from '../../../journal/level/databases.js'
+import { databaseOf } from '../../../journal/level/indexed-db-promises.js'
 import { webLocks } from '../../../journal/level/web-locks.js'
 import type { SmallNode } from '../small-node.js'
-import { Call } from './call.js'
+import { KeepNodeCall } from './keep-node-call.js'
 import type { KeptNodeOptions } from './load.js'
 import { withoutNode, type NodeStatus } from './status.js'
 
@@ -55,10 +55,10 @@ export function keepNode<S extends Schema = Schema>(
   if (typeof options !== 'function') throw misuse('keepNode needs a function that returns the options: () => ({ connect })')
   if (!('document' in globalThis)) throw misuse('keepNode needs a tab: use createNode in a worker, and on a server')
   webLocks()
-  return handleOf(new Call(databaseOf(name), options))
+  return handleOf(new KeepNodeCall(databaseOf(name), options))
 }
 
-function handleOf(call: Call): KeptNode {
+function handleOf(call: KeepNodeCall): KeptNode {
   return {
     initial: null,
     get value() {

@@ -2,7 +2,7 @@
  * Sums up the links and the journal of a kept node, for a user interface.
  */
 import { GossipError, shown, type SessionError } from '../../../base/errors.js'
-import { endedByPeer, stoppedAnswering } from '../../../base/failures.js'
+import { endedByPeer, stoppedAnswering } from '../../../base/connection-failures.js'
 import { isLasting } from '../../../protocol/log/transient.js'
 import { isDoubtful } from '../../../protocol/replica/acceptance.js'
 import { holds, lastWrites, type Writes } from '../../../protocol/sync/holding.js'

@@ -1,0 +1,14 @@
+/**
+ * Runs asynchronous work in order, one piece at a time.
+ */
+import { ignore } from './pull.js'
+
+export class AsyncQueue {
+  #last: Promise<unknown> = Promise.resolve()
+
+  run<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#last.then(work)
+    this.#last = result.catch(ignore)
+    return result
+  }
+}

@@ -1,0 +1,125 @@
+/**
+ * Implements the option `keep`: copies the outbox into IndexedDB, leaves it to the next page, and
+ * takes over the writes of closed pages.
+ *
+ * A write must not be sent while a record may hold it without its number. The next page would send
+ * it as a new write. Any other write is sent at once, because a page may end before it is stored.
+ */
+import { GossipError } from '../../base/errors.js'
+import type { Time } from '../../base/time.js'
+import type { WriteOutbox } from './outbox.js'
+import type { Pending } from './pending-writes.js'
+import { KeptWrites } from './kept-writes.js'
+import type { Scope } from './globals.js'
+
+export interface KeepEvents {
+  /** The outbox has changed. */
+  change(): void
+  /** Writes that had to wait may be free to be sent. */
+  saved(): void
+  error(error: GossipError): void
+}
+
+export class OutboxStorage {
+  /** The number of running searches for the writes of closed pages. */
+  #adopting = 0
+  #saving = 0
+  /** The version of the outbox at the last save. */
+  #version = 0
+  #records!: KeptWrites
+  /** Resolves when the writes that this page has left are stored, or are back in the outbox. */
+  #left: Promise<unknown> | undefined
+  /** Whether a failure was reported since writes were last stored. */
+  #hasFailed = false
+
+  constructor(
+    private readonly scope: Scope,
+    private readonly time: Time,
+    private readonly name: string,
+    private readonly outbox: WriteOutbox,
+    private readonly events: KeepEvents
+  ) {}
+
+  get isAdopting(): boolean {
+    return this.#adopting > 0
+  }
+
+  /** Starts a new record. Call it first, and again after `leave`. */
+  open(): void {
+    this.#records = new KeptWrites(this.scope, this.time, `pull-gossip client ${this.name}`)
+    void this.adopt()
+  }
+
+  mustWait(one: Pending): boolean {
+    return this.#records.mayHoldUnsent(one)
+  }
+
+  /** Takes over the writes of closed pages. */
+  async adopt(): Promise<void> {
+    const records = this.#records
+    this.#adopting += 1
+    await this.#left
+    await records.adopt((writes) => this.outbox.adopt(writes)).catch((cause: unknown) => this.#report(cause))
+    this.#adopting -= 1
+    this.events.change()
+  }
+
+  /**
+   * Stores the outbox if it has changed. Waits for a running save, unless `isLast`.
+   *
+   * If that fails, it deletes the old record, and the client goes on without one. If that fails too,
+   * the next call tries again.
+   */
+  async save(isLast: boolean): Promise<void> {
+    const [records, { outbox }] = [this.#records, this]
+    if (this.#version === outbox.version || (this.#saving > 0 && !isLast)) return
+    const writes = outbox.all
+    this.#version = outbox.version
+    this.#saving += 1
+    const isSaved = await records.save(writes).then(() => {
+      if (writes.length > 0) this.#hasFailed = false
+      return true
+    }, (cause: unknown) => {
+      this.#report(cause)
+      return !records.isClosed && records.save([]).then(() => true, () => false)
+    })
+    this.#saving -= 1
+    this.events.saved()
+    if (!isSaved) this.#version = -1
+  }
+
+  /**
+   * Moves the writes out of the outbox into a record that any page may take over. If they cannot be
+   * stored, they return to the outbox, except for those that an older record will send.
+   */
+  leave(): Promise<unknown> {
+    const records = this.#records
+    const writes = this.outbox.clear()
+    const left = records.close(writes).catch((cause: unknown) => {
+      this.outbox.adopt(without(writes, writes.filter((one) => records.mayHoldUnsent(one))))
+      this.#report(cause)
+      this.events.change()
+    })
+    return (this.#left = Promise.all([this.#left, left]))
+  }
+
+  #report(cause: unknown): void {
+    if (this.#hasFailed) return
+    this.#hasFailed = true
+    this.events.error(new GossipError('ERR_DISK', 'keep cannot use IndexedDB; closing the page may lose writes.', { cause }))
+  }
+}
+
+/**
+ * Removes the writes that had to wait. The writes behind them in a visit were never sent either.
+ * They lose their numbers, because a server takes no write after a gap.
+ */
+function without(writes: readonly Pending[], waiting: readonly Pending[]): Pending[] {
+  const removed = new Set(waiting)
+  const gaps = waiting.flatMap(({ sent }) => sent ?? [])
+  return writes.filter((one) => !removed.has(one)).flatMap((one) => {
+    const { sent, ...unsent } = one
+    if (!sent || !gaps.some(({ visit, number }) => visit === sent.visit && number < sent.number)) return [one]
+    return one.write === null ? [] : [unsent]
+  })
+}

@@ -1,0 +1,120 @@
+/**
+ * Defines the writes of a client, and indexes the unanswered ones by name. Handles show those on top
+ * of the server's values.
+ */
+import type { Json } from '../../base/json.js'
+import type { Expiry, Kind, Row } from '../../protocol/wire/client-messages.js'
+
+/**
+ * A write of a client, as its events show it. A cleared register has the value undefined. A deletion
+ * has the action `'delete'`, and the amount 0 or no value.
+ */
+export type Write =
+  | { kind: 'counter'; name: string; amount: number; action?: 'delete'; expire?: Expiry }
+  | { kind: 'register'; name: string; value: Json | undefined; action?: 'delete'; expire?: Expiry }
+  | { kind: 'set'; name: string; action: 'add' | 'remove' | 'delete'; element?: string; value?: undefined; expire?: Expiry }
+
+/** A write without an answer. `keep` stores these objects, so fields may only be added. */
+export type Pending = {
+  /** Null if the write has moved to a later visit, and only its number remains. */
+  write: Write | null
+  /** The stamp of a register write; 0 until the client knows a server's time. */
+  stamp: number
+  /** The page's time of the write. The records of 0.3.0 lack it. */
+  madeAt?: number | undefined
+  /** Set before the write is first sent. `at` is the server's time then. */
+  sent?: { visit: string; server: string; number: number; at: number }
+}
+
+/**
+ * The writes to one name. A write is *doubtful* if another page has sent it, so that the
+ * server's value may include it already. The sums are exact, however large the amounts are.
+ * `actions` counts the writes that have one.
+ */
+type Entry = { writes: Set<Pending>; sum: bigint; doubtfulSum: bigint; actions: number }
+
+export class PendingWriteIndex {
+  size = 0
+  readonly #doubtful = new WeakSet<Pending>()
+  readonly #entries: Partial<Record<Kind, Map<string, Entry>>> = {}
+
+  add(one: Pending, isDoubtful: boolean): void {
+    if (one.write === null) return
+    const { kind, name } = one.write
+    const entries = this.#entries[kind] ??= new Map<string, Entry>()
+    const entry = entries.get(name) ?? { writes: new Set<Pending>(), sum: 0n, doubtfulSum: 0n, actions: 0 }
+    entries.set(name, entry)
+    entry.writes.add(one)
+    if (isDoubtful) this.#doubtful.add(one)
+    entry[isDoubtful ? 'doubtfulSum' : 'sum'] += amountOf(one.write)
+    if (one.write.action) entry.actions += 1
+    this.size += 1
+  }
+
+  delete(one: Pending): void {
+    if (one.write === null) return
+    const entries = this.#entries[one.write.kind] as Map<string, Entry>
+    const entry = entries.get(one.write.name) as Entry
+    entry[this.#doubtful.delete(one) ? 'doubtfulSum' : 'sum'] -= amountOf(one.write)
+    if (one.write.action) entry.actions -= 1
+    entry.writes.delete(one)
+    if (entry.writes.size === 0) entries.delete(one.write.name)
+    this.size -= 1
+  }
+
+  isDoubtful(one: Pending): boolean {
+    return this.#doubtful.has(one)
+  }
+
+  names(kind: Kind): Iterable<string> {
+    return this.#entries[kind]?.keys() ?? []
+  }
+
+  writesTo(register: string): Pending[] {
+    return [...this.#entries.register?.get(register)?.writes ?? []]
+  }
+
+  /** Returns the server's row of a name, with the unanswered writes applied. */
+  apply(kind: Kind, name: string, row: Row | undefined): Row | undefined {
+    const entry = this.#entries[kind]?.get(name)
+    if (entry === undefined) return row
+    if (kind !== 'register' && entry.actions > 0) return replay(name, row, writesOf([...entry.writes].sort(byAge)))
+    if (kind === 'counter') return [name, 0, Number(row?.[2] ?? 0) + Number(entry.sum + (row ? 0n : entry.doubtfulSum))]
+    const { write, stamp } = this.writesTo(name).reduce((
+      a,
+      b
+    ) => ((a.stamp && b.stamp ? a.stamp - b.stamp : byAge(a, b)) > 0 ? a : b))
+    return stamp === 0 || stamp > (row?.[1] ?? 0) ? [name, stamp, (write as { value: Json }).value] : row
+  }
+}
+
+/** Applies the writes to a set, or to a counter that one of them deletes, in their order. */
+function replay(name: string, row: Row | undefined, writes: readonly Write[]): Row {
+  const elements = new Set(Array.isArray(row?.[2]) ? row[2] : [])
+  let sum: number | undefined
+  for (const write of writes) {
+    if (write.kind === 'counter') sum = write.action ? undefined : (sum ?? 0) + write.amount
+    else if (write.action === 'delete') elements.clear()
+    else elements[write.action === 'add' ? 'add' : 'delete']((write as { element: string }).element)
+  }
+  return [name, 0, writes[0]?.kind === 'set' ? [...elements] : sum as number]
+}
+
+/** Whether a write needs a server or a page that is newer than 0.3.0. */
+export function isEdit(write: Write | null): boolean {
+  return (write?.action ?? write?.expire) !== undefined
+}
+
+/** Sorts writes, the oldest first. */
+export function byAge(a: Pending, b: Pending): number {
+  return (a.madeAt ?? 0) - (b.madeAt ?? 0)
+}
+
+/** Returns the writes without the placeholders of moved ones. */
+export function writesOf(pending: readonly Pending[]): Write[] {
+  return pending.flatMap(({ write }) => write ?? [])
+}
+
+function amountOf(write: Write): bigint {
+  return write.kind === 'counter' ? BigInt(write.amount) : 0n
+}

@@ -1,0 +1,145 @@
+/**
+ * Checks the writes of a client against its rights, and makes them as writes of this host.
+ */
+import type { Expiry, WireWrite } from '../../protocol/wire/client-messages.js'
+import { misuse } from '../../base/errors.js'
+import type { Content, Permit, Place } from '../../protocol/sync/access.js'
+import type { Json } from '../../base/json.js'
+import { RegisterWrite, type RegisterKind } from '../../protocol/kinds/register.js'
+import type { Name } from '../../protocol/log/names.js'
+import { isListed } from '../../protocol/replica/name-visibility.js'
+import { isText } from '../../base/utf8.js'
+import type { BasicStore } from '../../host/store/basic-store.js'
+import { deleteName } from '../../host/store/deletion.js'
+import { Handle } from '../../host/store/handles/handle.js'
+import type { Store } from '../../host/store/store.js'
+
+export type NameOf = Pick<Name, 'kind' | 'text'>
+
+/** The rights that only clients need, in addition to `write`. */
+export type ClientRight = 'sets' | 'expire' | 'delete'
+
+export class ClientWrites {
+  /**
+   * `permit` has the rights of the client. With `isPassed`, it has those of the server that passes
+   * the writes on, and has checked the client's.
+   */
+  constructor(private readonly store: Store, readonly permit: Permit | null, private readonly isPassed = false) {}
+
+  /** Returns the code with which a write is refused, or null. */
+  refusalOf(write: WireWrite): string | null {
+    if (!Array.isArray(write)) return write === 0 ? null : write
+    const { store: { replica: { limits, signing } }, permit } = this
+    // A signed host signs these writes as its own.
+    if (signing !== null && permit?.rights.write === undefined) return 'ERR_RIGHT'
+    const asked = askedIn(write)
+    const { kind, name, amount = 0, value, element = '' } = asked
+    if (name === '' || !isText(name, limits.nameBytesMax)) return 'ERR_OPTION'
+    if (Math.abs(amount) > limits.clientAmountMax) return 'ERR_RANGE'
+    if (textOf(this.store, value) === undefined || !isText(element, limits.partBytesMax - 1)) return 'ERR_OPTION'
+    const hasRights = this.isPassed || this.#rightsFor(asked).every((right) => grants(permit, right, asked))
+    return hasRights && permit?.allows('write', kind, name, asked) !== false ? null : 'ERR_RIGHT'
+  }
+
+  /** @throws GossipError if the store refuses the write. Nothing is changed then. */
+  apply(write: WireWrite): void {
+    if (!Array.isArray(write)) return
+    const { store } = this
+    const [type, name] = write
+    if (type === 'counter') store.counter(name).increment(write[2], optionsOf(write[3]))
+    else if (type === 'register') new StampedRegister(name, registersOf(store), store).write(write[2], write[3], write[4])
+    else if (type === 'set') store.set(name)[write[3] ? 'add' : 'delete'](write[2], optionsOf(write[4]))
+    else if (write[3] === 'register') new StampedRegister(name, registersOf(store), store).delete(write[2])
+    else deleteName(store, write[3], name)
+  }
+
+  /** Returns the rights that a client needs besides `write`. */
+  #rightsFor({ kind, name, action, expire }: Place & Content): ClientRight[] {
+    if (action === 'delete') return ['delete']
+    const rights: ClientRight[] = kind === 'set' ? ['sets'] : []
+    if (expire === undefined) return rights
+    // An expiry would remove what others have written to last.
+    const { replica } = this.store
+    const found = replica.log.names.find(kind, name)
+    const endsLasting = expire !== 'never' && isListed(replica, found) &&
+      (replica.nameRules.endOf(found) ?? found.expiry) === null
+    return endsLasting ? [...rights, 'expire', 'delete'] : [...rights, 'expire']
+  }
+}
+
+/**
+ * Returns the name of a write that only the server of its visit may make. Null for a write to a
+ * register, whose stamp makes a repeat harmless.
+ */
+export function onceOnlyNameOf(write: WireWrite): NameOf | null {
+  if (!Array.isArray(write)) return null
+  const kind = write[0] === 'delete' ? write[3] : write[0]
+  return kind === 'register' ? null : { kind, text: write[1] }
+}
+
+/** Returns a write as `authorize` sees it. */
+function askedIn(write: Extract<WireWrite, unknown[]>): Place & Content {
+  const [kind, name] = write
+  if (kind === 'counter') return { kind, name, amount: write[2], ...optionsOf(write[3]) }
+  if (kind === 'register') return { kind, name, value: write[3], ...optionsOf(write[4]) }
+  if (kind === 'set') return { kind, name, action: write[3] ? 'add' : 'remove', element: write[2], ...optionsOf(write[4]) }
+  return { kind: write[3], name, action: 'delete' }
+}
+
+function optionsOf(expire: Expiry | undefined): { expire: Expiry } | undefined {
+  return expire === undefined ? undefined : { expire }
+}
+
+/** Writes a register with the stamp of the client, so that a late or repeated write loses. */
+class StampedRegister extends Handle<RegisterKind, undefined> {
+  readonly value = undefined
+  readonly initial = undefined
+
+  write(stamp: number, value: Json | undefined, expire?: Expiry): void {
+    const text = textOf(this.store, value)
+    if (text === undefined) throw misuse(`${this.title} cannot hold this value`)
+    const until = this.beginWrite(optionsOf(expire))
+    const allowed = this.allowed(stamp)
+    if (allowed !== stamp || stamp > stampOf(this.known())) this.put('', new RegisterWrite(allowed, text), until)
+  }
+
+  /** Deletes the register, unless it has a later write. An earlier write that arrives later loses. */
+  delete(stamp: number): void {
+    this.store.checkOpen()
+    const allowed = this.allowed(stamp)
+    // A crash may have kept only the clear of this deletion, so its own stamp passes.
+    if (allowed === stamp && stamp < stampOf(this.known())) return
+    if (this.known() === undefined) this.write(allowed, undefined)
+    deleteName(this.store, this.kind.kind, this.name, allowed)
+    // A name that was deleted before has kept its older stamp.
+    if (this.found() !== undefined) this.write(allowed, undefined)
+  }
+
+  /** Replaces a stamp that is too far ahead, because peers would refuse it. */
+  private allowed(stamp: number): number {
+    const { kind, store: { replica } } = this
+    const now = replica.clock()
+    return kind.stamps.aheadMs(stamp, now) > 0 ? kind.issue(this.known(), replica.own, now) : stamp
+  }
+}
+
+export function registersOf(store: BasicStore): RegisterKind {
+  return store.replica.kind('register') as RegisterKind
+}
+
+/** Returns the stamp of a register's current value; 0 if it was never written. */
+export function stampOf(register: Name | undefined): number {
+  return (register?.cells() ?? []).reduce((max, { body }) => Math.max(max, (body as RegisterWrite).stamp), 0)
+}
+
+/** Returns a register's text for a value: null to clear it, undefined if it exceeds the limits. */
+function textOf(store: BasicStore, value: Json | undefined): string | null | undefined {
+  return value === undefined ? null : registersOf(store).textOf(value)
+}
+
+/** Whether a client has a further right for a write. Without `authorize` it has none. */
+function grants(permit: Permit | null, right: ClientRight, write: Place & Content): boolean {
+  if (permit === null) return false
+  const given = permit.rights[right] ?? false
+  return typeof given === 'function' ? given({ ...write, author: permit.host }) : given
+}

@@ -1,0 +1,60 @@
+/**
+ * Holds the unconfirmed writes of a journal, by author. One peer confirms all of them.
+ *
+ * Usually this host is the only such author. A copy of a journal also holds the writes of the
+ * original, until the copy meets a peer.
+ */
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Peer } from '../sync/peer.js'
+import type { UnconfirmedWrites } from './unconfirmed-writes.js'
+
+export class UnconfirmedByAuthor {
+  constructor(
+    /** One for each author, and at least one. */
+    readonly records: readonly UnconfirmedWrites[]
+  ) {}
+
+  of(author: Author): UnconfirmedWrites | undefined {
+    for (const record of this.records) if (record.author === author) return record
+    return undefined
+  }
+
+  without(records: readonly UnconfirmedWrites[]): UnconfirmedByAuthor | null {
+    return journalOf(this.records.filter((record) => !records.includes(record)))
+  }
+
+  /** Whether there are changes that this host does not report to peers. */
+  get hasWrites(): boolean {
+    return this.records.some((record) => record.hasWrites)
+  }
+
+  /** Whether a change must not reach a peer that may hold other changes under the unconfirmed seqs. */
+  isAtRisk(change: Change): boolean {
+    return this.records.some((record) => record.isAtRisk(change))
+  }
+
+  /** Whether a peer that sends no more changes confirms the journal. */
+  isConfirmedBy({ ahead }: Peer): boolean {
+    return [...ahead ?? []].every(([author, { top }]) => this.of(author)?.returned.isConfirmedBy(top) !== false)
+  }
+
+  /** Whether changes that `change` supersedes must be dropped in this turn, to be rescued. */
+  mustDropNow(change: Change, superseded: readonly Change[]): boolean {
+    return this.records.some(({ author, since, isOwn }) =>
+      author !== change.author && (isOwn || superseded.some((one) => one.author === author && one.seq > since))
+    )
+  }
+
+  /** Call before a change is removed from its cell. */
+  drop(change: Change): void {
+    const itsRecord = this.of(change.author)
+    if (itsRecord !== undefined) itsRecord.drop(change)
+    else for (const record of this.records) record.keepRemoval(change)
+  }
+}
+
+/** Returns null if there are no records. */
+export function journalOf(records: readonly UnconfirmedWrites[]): UnconfirmedByAuthor | null {
+  return records.length === 0 ? null : new UnconfirmedByAuthor(records)
+}

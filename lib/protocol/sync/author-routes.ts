@@ -1,0 +1,169 @@
+/**
+ * Chooses for each author the one peer that sends its changes at once: the author's *source*.
+ *
+ * The other peers hold these changes back (held-back-changes.ts). This is the eager and lazy push of
+ * Plumtree, with one tree for each author. Plumtree keeps the link that was first once. Here a
+ * distance vector finds the shortest route, so jitter does not make the tree deep.
+ *
+ * A host tells each peer one number for each author, in the field `j` of a `have`:
+ *
+ * | number | request | offer |
+ * |---|---|---|
+ * | above 0 | hold back this author's changes | the author is this far from this host |
+ * | 0 | send them at once | none: the peer is the source, or there is no route |
+ *
+ * A route never gets longer. If its source fails or offers a longer one, the route is dropped,
+ * and all peers send at once again. The author's next change starts a new route. So loops end, and
+ * an author that is gone causes no traffic.
+ *
+ * A wrong route costs time or copies, never a change. Networks without a cycle have no routes.
+ */
+import { LazyMap } from '../../base/lazy.js'
+import type { Author } from '../log/author.js'
+import type { Session } from './session.js'
+
+/** `offer` is the source's distance from the author, and `distance` is this host's. */
+type Route = { source: Session; offer: number; distance: number }
+
+/** The last numbers that a peer has told this host (`offers`), and that this host has told it. */
+type Exchange = { offers: Map<Author, number>; told: Map<Author, number> }
+
+/** A link adds 1 to a distance, and its shortest round trip in milliseconds, up to `farMs`. */
+const farMs = 1_000
+
+/** The offer that is assumed of a peer that brings a change and offers nothing, as old hosts do. */
+const assumedOffer = 1_000
+
+/** A larger offer counts as none, so that every distance stays a safe integer. */
+const offerMax = 1_000_000
+
+export class AuthorRoutes {
+  readonly #routes = new LazyMap<Author, Route>()
+  /**
+   * The sessions that lie on a cycle, or lead from an author to one. Only these exchange numbers.
+   */
+  readonly #exchanges = new LazyMap<Session, Exchange>()
+
+  /** Call when a session has brought a new change. Starts a route if the author has none. */
+  arrived(author: Author, session: Session): void {
+    if (this.#exchanges.size === 0) return
+    const route = this.#routes.get(author)
+    if (route === undefined || !isUsable(route.source)) this.#start(author, session)
+    else if (route.source !== session) this.#consider(author, session)
+  }
+
+  /** Call when `session` has brought a change that `first` had brought before. */
+  duplicated(author: Author, session: Session, first: Session | null): void {
+    if (first === null || !session.synced || !first.synced) return
+    this.#exchangeOf(session)
+    this.#exchangeOf(first)
+    this.arrived(author, first)
+    this.#consider(author, session)
+    // Of two routes of equal length, the faster one wins.
+    if (this.#routes.get(author)?.source === session) this.#consider(author, first, undefined, true)
+    // The other peer may have stopped holding back when the source was late.
+    if (this.#routes.get(author)?.source === first) this.#askAgain(author, session)
+  }
+
+  /** Call when a peer has told its number for an author. */
+  offered(author: Author, session: Session, number: number): void {
+    const offer = number === 0 || number > offerMax ? Infinity : number
+    this.#exchangeOf(session)?.offers.set(author, offer)
+    const route = this.#routes.get(author)
+    if (route?.source === session && offer > route.offer && !isAuthor(session, author)) this.#drop(author)
+    else if (route !== undefined) this.#consider(author, session)
+  }
+
+  /** Call when a session's shortest round trip has become shorter. */
+  measured(session: Session): void {
+    for (const [author, { source, offer }] of this.#routes) {
+      this.#consider(author, session, source === session ? offer : undefined)
+    }
+  }
+
+  /** Call when a session has ended. */
+  remove(session: Session): void {
+    this.#exchanges.delete(session)
+    for (const [author, { source }] of this.#routes) if (source === session) this.#drop(author)
+  }
+
+  /** Call when an author leaves the log. */
+  forget(author: Author): void {
+    this.#routes.delete(author)
+    for (const { offers, told } of this.#exchanges.values()) for (const numbers of [offers, told]) numbers.delete(author)
+  }
+
+  /** Starts a route over the session that has brought a change, or over a better offer. */
+  #start(author: Author, session: Session): void {
+    this.#drop(author)
+    if (session.heartbeat.rttMs === null) session.heartbeat.ask(-Infinity)
+    // A relay offers its distance only in an exchange.
+    if (!isAuthor(session, author) && isUsable(session)) this.#exchangeOf(session)
+    this.#consider(author, session, this.#offerOf(author, session) ?? assumedOffer)
+    for (const other of this.#exchanges.keys()) this.#consider(author, other)
+  }
+
+  #drop(author: Author): void {
+    if (this.#routes.delete(author)) this.#tellAll(author)
+  }
+
+  #askAgain(author: Author, session: Session): void {
+    const distance = this.#exchanges.get(session)?.told.get(author) ?? 0
+    if (distance > 0) session.sender.ackSender.tell(author, distance)
+  }
+
+  /** Makes a session the author's source, if that gives a shorter route. */
+  #consider(author: Author, source: Session, offer = this.#offerOf(author, source) ?? Infinity, winsTie = false): void {
+    const distance = offer + 1 + Math.floor(Math.min(source.heartbeat.rttMinMs, farMs))
+    const known = this.#routes.get(author)?.distance ?? Infinity
+    if ((winsTie ? distance > known : distance >= known) || !isUsable(source) || author === source.replica.own) return
+    this.#routes.set(author, { source, offer, distance })
+    this.#tellAll(author)
+  }
+
+  /** Returns a peer's distance from the author; undefined if the peer has not told any. */
+  #offerOf(author: Author, session: Session): number | undefined {
+    return isAuthor(session, author) ? 0 : this.#exchanges.get(session)?.offers.get(author)
+  }
+
+  /**
+   * Returns a session's exchange, and begins it if needed; null if the session cannot take part.
+   */
+  #exchangeOf(session: Session): Exchange | null {
+    if (session.isJournaledOnly || session.state !== 'open') return null
+    const known = this.#exchanges.get(session)
+    if (known !== undefined) return known
+    const exchange: Exchange = { offers: new Map(), told: new Map() }
+    this.#exchanges.set(session, exchange)
+    if (session.heartbeat.rttMs === null) session.heartbeat.ask(-Infinity)
+    for (const author of this.#routes.keys()) this.#tell(author, session, exchange)
+    session.wake()
+    return exchange
+  }
+
+  #tellAll(author: Author): void {
+    for (const [session, exchange] of this.#exchanges) this.#tell(author, session, exchange)
+  }
+
+  /** Tells a peer its number, if that has changed. An author always sends its changes at once. */
+  #tell(author: Author, session: Session, { told }: Exchange): void {
+    const route = this.#routes.get(author)
+    const { ackSender, backlog, delayMs } = session.sender
+    // The author needs no copy of a change that came by a faster route than its own link.
+    if (isAuthor(session, author)) return backlog.heldBack.request(author, route !== undefined && route.source !== session)
+    const number = route === undefined || route.source === session ? 0 : route.distance + Math.floor(delayMs)
+    const before = told.get(author)
+    if (number === before) return
+    told.set(author, number)
+    ackSender.tell(author, number, number === 0 && before !== undefined)
+  }
+}
+
+function isAuthor({ peer }: Session, { host, life }: Author): boolean {
+  return peer?.host === host && peer.life === life
+}
+
+/** Whether a peer can be expected to bring all changes of an author. */
+function isUsable({ state, synced, receives, peerWithholds, heartbeat }: Session): boolean {
+  return state === 'open' && synced && receives && !peerWithholds && !heartbeat.silent
+}

@@ -1,0 +1,84 @@
+/**
+ * Finds flag values that are valid but probably mistakes, for warnings in the host's log.
+ *
+ * An unset shell variable leaves a list empty: `--connect "$PEER"`. `docker run --env-file` keeps
+ * quotes and comments in values, so `PULL_GOSSIP_JOURNAL="/data/journal"` is not on the volume.
+ */
+import type { Command, Option } from 'commander'
+import { databaseUrlIn } from '../common/database-url.js'
+import { variablePrefix } from '../common/flags.js'
+import { flagByMeaning, wordOf } from '../common/flag-suggestions.js'
+import { isPath } from '../common/paths.js'
+import type { HostFlags } from './run.js'
+
+/**
+ * Watches the flags of a command. Call the result after parsing to get one sentence per mistake.
+ */
+export function notesOn(command: Command): () => string[] {
+  const empty = new Set<Option>()
+  for (const option of command.options) {
+    command.on(`option:${option.name()}`, (text: string | null) => {
+      if (text?.trim() === '') empty.add(option)
+    })
+  }
+  return () => [
+    ...command.options.flatMap((option) => valueNotes(command, option, empty.has(option))),
+    ...Object.keys(process.env).flatMap((name) => variableNotes(command, name)),
+    ...nameNotes(command.opts<HostFlags>())
+  ]
+}
+
+function valueNotes(command: Command, option: Option, hasEmpty: boolean): string[] {
+  const value: unknown = command.getOptionValue(option.attributeName())
+  // Quotation marks around a database's URL do no harm, and no note may show its password.
+  if (isPath(option) && typeof value === 'string' && databaseUrlIn(value) !== null) return []
+  const source = command.getOptionValueSource(option.attributeName())
+  const variable = source === 'env' ? option.envVar : undefined
+  const more = variable === undefined ? null : addedTo(process.env[variable] ?? '')
+  if (more !== null) {
+    return [
+      `${variable} is taken with the ${more}, as \`docker run --env-file\` passes it: remove that from the file, ` +
+      `unless it is intended`
+    ]
+  }
+  if (isPath(option) && typeof value === 'string' && /^(\$\{?\w|%\w+%|~\w)/.test(value)) {
+    return [`${variable ?? option.long} is taken as ${value}, because no shell has expanded it: give the full path`]
+  }
+  if (!Array.isArray(value)) return []
+  if (value.length === 0) return [`${variable ?? option.long} is empty: the host runs without it`]
+  return hasEmpty ? [`one ${option.long} is empty, and is ignored`] : []
+}
+
+/** Finds a variable of another command, or in another case, that stands for a flag which is unset. */
+function variableNotes(command: Command, name: string): string[] {
+  const word = wordOf(name)
+  if (word === null || process.env[name] === '') return []
+  const same = name.startsWith(variablePrefix) ? undefined : command.options.find((option) => option.name() === word)
+  // Kubernetes sets PULL_GOSSIP_PORT for a service.
+  const meant = word === 'port' ? undefined : same ?? flagByMeaning(word, command)
+  if (meant === undefined || ['cli', 'env'].includes(command.getOptionValueSource(meant.attributeName()) ?? '')) return []
+  const isToken = meant.name() === 'http-token'
+  if (isToken && command.opts<HostFlags>().http === undefined) return []
+  return [`a host ignores ${name}${isToken ? ', so HTTP is open without a token' : ''}: did you mean ${meant.envVar}?`]
+}
+
+/** Finds valid names that probably match nothing. */
+function nameNotes({ expect = [], http, httpName = [] }: HostFlags): string[] {
+  const expected = expect.flatMap((name) => {
+    const waits = `--expect waits for one host that is called "${name}"`
+    if (/^(all|\*)$/i.test(name)) return [`${waits}: to wait for all members, use --expect-all`]
+    return /:\/\/|:\d+$|[\s;]/.test(name) ? [`${waits}: it takes what peers have as --host, separated by commas`] : []
+  })
+  return [
+    ...expected,
+    ...(http === undefined && httpName.length > 0 ? ['--http-name means nothing without --http'] : []),
+    ...httpName.filter((name) => /^\.|[*\s;]/.test(name)).map((name) => (
+      `--http-name ${name} matches no request: it takes whole names, separated by commas`
+    ))
+  ]
+}
+
+/** Names the shell syntax that an env file left in a value. Returns null if there is none. */
+function addedTo(value: string): string | null {
+  return /^(["']).*\1$/s.test(value) ? 'quotation marks around it' : /\s#/.test(value) ? 'comment behind it' : null
+}

@@ -1,0 +1,30 @@
+/**
+ * Parses the target of a request into decoded path segments and a query.
+ */
+import { Refusal } from './refusal.js'
+import { encodeBytes } from './unencoded-urls.js'
+
+export type Target = { path: string[]; query: URLSearchParams }
+
+/**
+ * Parses a request target.
+ *
+ * @throws Refusal if it is not UTF-8, because it would then refer to another name.
+ */
+export function targetOf(url: string): Target {
+  // Node 20.19.0 passes unencoded bytes on. A client that talks to a proxy sends the whole URL.
+  const target = encodeBytes(url).replace(/^https?:\/\/[^/?]*/i, '')
+  const at = target.indexOf('?')
+  const [path, query] = at < 0 ? [target, ''] : [target.slice(0, at), target.slice(at + 1)]
+  // In a query, a percent sign without two hex digits is literal.
+  decoded('query', () => decodeURIComponent(query.replace(/%(?![\da-f]{2})/gi, '%25')))
+  return { path: decoded('path', () => path.split('/').slice(1).map(decodeURIComponent)), query: new URLSearchParams(query) }
+}
+
+function decoded<T>(what: string, decode: () => T): T {
+  try {
+    return decode()
+  } catch {
+    throw new Refusal(400, `the ${what} is not encoded properly: it takes UTF-8, and a percent sign as %25.`)
+  }
+}
