@@ -1,5 +1,6 @@
 /**
- * Warns when Node is about to exit because nothing is left to do, although a call still waits.
+ * Warns when Node is about to exit because nothing is left to do, although a call still waits or
+ * a write is not delivered.
  */
 import { realTime, type Time } from './time.js'
 import { warn } from './warn.js'
@@ -7,13 +8,13 @@ import { warn } from './warn.js'
 type Process = Partial<Record<'on' | 'off', (event: string, listener: () => void) => unknown>>
 
 /** One entry for each pending call. All share one listener, because Node warns of more than ten. */
-const pending = /* @__PURE__ */ new Set<{ explain: () => string }>()
+const pending = /* @__PURE__ */ new Set<{ explain: () => string | string[] }>()
 
 /**
- * Warns with the result of `explain` if the process runs out of work. Returns a function that
+ * Warns with each result of `explain` if the process runs out of work. Returns a function that
  * cancels this. A host in virtual time has no work in the process, and so never warns.
  */
-export function warnBeforeExit(time: Time, explain: () => string): () => void {
+export function warnBeforeExit(time: Time, explain: () => string | string[]): () => void {
   const entry = { explain }
   if (time === realTime && pending.add(entry).size === 1) listen('on')
   return () => {
@@ -22,7 +23,7 @@ export function warnBeforeExit(time: Time, explain: () => string): () => void {
 }
 
 function warnOfAll(): void {
-  const texts = new Set([...pending].map(({ explain }) => explain()))
+  const texts = new Set([...pending].flatMap(({ explain }) => explain()))
   pending.clear()
   listen('off')
   for (const text of texts) warn(`The process is exiting, although ${text}`)

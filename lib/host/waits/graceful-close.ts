@@ -43,14 +43,19 @@ export function needsLastDial(replica: Replica, hostOrUri: string, isDialling: b
 }
 
 /** Whether one of these peers holds all writes of this host that count, or there are none. */
-function hasWrites({ log, own }: Replica, peers: Iterable<Peer | null | undefined>, counts: Counts = isLasting): boolean {
+export function hasWrites({ log, own }: Replica, peers: Iterable<Peer | null | undefined>, counts: Counts = isLasting): boolean {
   const writes = lastWrites(log.livesOf(own.host), counts)
   return [null, ...peers].some((peer) => holds({ peer }, writes))
 }
 
 /** Whether a stream has failed in a way that shows that this host has dialled it. */
-function hasFoundNoServer(error: Error | null | undefined): boolean {
+export function hasFoundNoServer(error: Error | null | undefined): boolean {
   return isServerMissing(error) || isServerMissing(error?.cause)
+}
+
+/** Names a peer in a warning. Null stands for a peer that has not said its name. */
+export function peerText(host: string | null): string {
+  return host === null ? 'its peer' : `peer "${withoutUserAndQuery(host)}"`
 }
 
 /** The hosts of this process that have begun to close in the current turn; null if none has. */
@@ -92,6 +97,8 @@ export class GracefulClose {
    * a peer without a name.
    */
   readonly #ends = new Map<string | null, Error | null>()
+  /** A peer that has gone and is not expected. It is reported only if the writes would be lost. */
+  #departed: string | null = null
   #cancel = (): void => {}
 
   constructor(
@@ -144,8 +151,9 @@ export class GracefulClose {
    * `hosts` that does not acknowledge all local writes is passed to `onDone`. `absent` has the last
    * known state of disconnected hosts.
    */
-  begin(hosts: Iterable<string>, absent: ReadonlyMap<string, Peer | null>): void {
+  begin(hosts: Iterable<string>, absent: ReadonlyMap<string, Peer | null>, departed: string | null): void {
     const { replica, time } = this
+    this.#departed = departed
     for (const host of hosts) this.peers.set(host, absent.get(host))
     this.waiting = new Set(replica.sessions)
     this.#cancel = time.after(replica.limits.closeMs * (1 - byeShare), () => {
@@ -153,16 +161,21 @@ export class GracefulClose {
       this.#isOverdue = true
       this.#closeSessions([...this.waiting ?? []])
     })
-    for (const session of this.waiting) session.sender.finish()
+    for (const session of this.waiting) {
+      session.sender.finish()
+      if (session.sender.owesAck) this.review(session)
+    }
     this.#closeSessions([...this.waiting])
   }
 
   /**
    * Checks a session again after its peer has connected, acknowledged or disconnected, or without a
    * session only the dials. The check runs after this turn, so that `settled()` resolves first.
+   * A session that owes an acknowledgement gets another turn to send it.
    */
   review(session?: Session): void {
-    this.time.soon(() => this.#closeSessions(session === undefined ? [] : [session]))
+    const check = (): void => this.#closeSessions(session === undefined ? [] : [session])
+    this.time.soon(() => (session?.sender.owesAck === true ? this.time.soon(check) : check()))
   }
 
   /**
@@ -174,7 +187,7 @@ export class GracefulClose {
     if (isWanted && canConfirm) this.#ends.set(peerName, error)
   }
 
-  /** Closes those of the `changed` sessions that may close, and calls `onDone` after the last one. */
+  /** Closes those of the `changed` sessions that may close, and finishes after the last one. */
   #closeSessions(changed: readonly Session[]): void {
     const { waiting, peers } = this
     if (waiting === null) return
@@ -187,28 +200,40 @@ export class GracefulClose {
       if (session.obstacles.current === 'unfollowed' && !this.#holds(peer)) this.#unfollowing.add(session.name)
       session.close('close', this.leave)
     }
-    if (waiting.size > 0 || (!this.#isOverdue && this.#dials?.isUnderWay() === true)) return
+    if (waiting.size === 0 && (this.#isOverdue || this.#dials?.isUnderWay() !== true)) this.#finish()
+  }
+
+  #finish(): void {
+    const { peers } = this
     this.waiting = null
     this.#cancel()
     const missing = [...peers].filter(([, peer]) => !this.#holds(peer)).map(([host]) => host)
-    this.#reportLoss(missing)
+    const isLost = this.#isLost()
+    if (isLost && peers.size === 0 && this.#departed !== null) missing.push(this.#departed)
+    if (isLost) this.#reportLoss(missing)
     this.#dials?.stop()
     this.onDone(missing.length < peers.size ? missing : [...new Set([...missing, ...this.#unfollowing])])
   }
 
-  /** Says nothing if the local writes were meant for no peer, or if the journal or a peer has them. */
+  /** Whether neither the journal nor a peer has the local writes. */
+  #isLost(): boolean {
+    const { writer, sessions: { bestGone } } = this.replica
+    return writer?.failure !== null && !hasWrites(this.replica, [...this.peers.values(), bestGone], this.#matters)
+  }
+
+  /** Says nothing if the local writes were meant for no peer. */
   #reportLoss(missing: string[]): void {
-    const { own, writer, sessions: { bestGone } } = this.replica
+    const { own } = this.replica
     const meant = [...this.#ends.keys(), ...missing, ...hasFoundNoServer(this.lastFailure()) ? [null] : []]
-    if (meant.length === 0 || writer?.failure === null) return
-    if (hasWrites(this.replica, [...this.peers.values(), bestGone], this.#matters)) return
     const report = (): void => {
       const host = meant.find((one) => one === null || !this.#closingWith.has(one))
       if (host === undefined) return
-      const peer = host === null ? 'its peer' : `peer "${withoutUserAndQuery(host)}"`
       this.onLoss(
-        `"${own.host}" has closed before ${peer} confirmed its latest writes, so they may be lost. ${this.#causeOf(host)} ` +
-          'Await settled() before close(), or listen for the event undelivered.'
+        `"${own.host}" has closed before ${peerText(host)} confirmed its latest writes, so they may be lost. ${
+          this.#causeOf(host)
+        } ` +
+          'To keep such writes, use a journal, or close only after a peer has confirmed them in settled(). ' +
+          'To handle the loss yourself, listen for the event undelivered.'
       )
     }
     // The program may still close the other ends in this turn.
@@ -225,15 +250,17 @@ export class GracefulClose {
   }
 
   /**
-   * Whether a session may close: it has ended, or its peer lacks nothing.
+   * Whether a session may close: it has ended, or its peer lacks nothing. That includes the
+   * acknowledgement of what the peer has sent, or the peer would take its own writes for lost.
    *
    * Less is enough once the peer has answered the request for an acknowledgement. The peer then
    * only needs this host's own writes. If it refuses changes, or may not read all, waiting is
    * useless.
    */
-  private isDone({ peer, sends, withholds, refusedByPeer, state, options, isAckAnswered }: Session): boolean {
+  private isDone({ peer, sends, withholds, refusedByPeer, state, options, sender, isAckAnswered }: Session): boolean {
     if (state !== 'open') return true
     if (peer === null) return this.#holds(peer) || !options.send
+    if (sender.owesAck && !isAckAnswered) return false
     return !sends || peer.holdsAll || (isAckAnswered && (withholds || refusedByPeer.size > 0 || this.#holds(peer)))
   }
 

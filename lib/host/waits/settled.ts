@@ -56,6 +56,10 @@ export class AckWaiter {
     this.#waits = new PeerWaits(core.time, `settled() of ${shown(core.host)}`)
   }
 
+  get isWaiting(): boolean {
+    return this.#waits.size > 0
+  }
+
   /**
    * Waits until `peers` hosts have acknowledged all local writes so far. Resolves with their names.
    */

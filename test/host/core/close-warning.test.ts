@@ -62,6 +62,23 @@ const losses: Record<string, [prepare: (store: Store) => () => void, cause: RegE
     new FakePeer(store.createStream({ onEnd() {} })).stop(refused)
     return () => {}
   }, /not connected.*ECONNREFUSED/],
+  'its only peer has gone, although the stream had no id': [(store) => {
+    new FakePeer(store.createStream()).hello('server').say({ b: 'close' })
+    return () => {}
+  }, /"server".*not connected/],
+  'it has called ready, and its server has gone under two names': [(store) => {
+    store.ready().catch(() => {})
+    for (const name of ['old', 'server']) new FakePeer(store.createStream()).hello(name).stop()
+    return () => {}
+  }, /"server".*not connected/],
+  'a proxy has hung up on a stream with an id': [(store) => {
+    new FakePeer(store.createStream('server')).stop()
+    return () => {}
+  }, /"server".*not connected/],
+  'an expected peer has left': [(store) => {
+    new FakePeer(store.createStream('link')).hello('server').say({ b: 'close', leave: true })
+    return () => {}
+  }, /"server".*not connected/],
   'the connection breaks meanwhile': [(store) => {
     const peer = new FakePeer(store.createStream()).hello('server')
     return () => peer.stop(new Error('the cable was pulled'))
@@ -73,6 +90,7 @@ for (const [when, [prepare, cause]] of Object.entries(losses)) {
     const [clock, warnings] = [new Clock(), warningsIn(t)]
     const store = storeAt(clock, 'client')
     const meanwhile = prepare(store)
+    clock.run(10)
     store.counter('calls').increment()
     void store.close()
     meanwhile()
@@ -95,6 +113,55 @@ test('does not warn when two linked stores close together before the acknowledge
   await new Promise(setImmediate)
   t.deepEqual([beta.counter('calls').value, warnings], [1, []])
 })
+
+for (const hasJournal of [false, true]) {
+  test(`acknowledges what has just arrived when it closes ${hasJournal ? 'with' : 'without'} a journal`, async (t) => {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const journal = hasJournal ? await openLevel(new MemoryLevel()) : undefined
+    const [client, server] = [storeAt(clock, 'client'), storeAt(clock, 'server', { journal })]
+    const run = async (): Promise<void> => {
+      for (let i = 0; i < 10; i += 1) await new Promise(setImmediate).then(() => clock.run(1))
+    }
+    link(client, server)
+    await run()
+    server.on('change', () => void server.close())
+    client.counter('calls').increment()
+    await run()
+    t.deepEqual(client.peers().map(({ connected }) => connected), [false], 'the server does not wait for closeMs')
+    await close(clock, client)
+    t.deepEqual([server.counter('calls').value, warnings], [1, []])
+  })
+}
+
+test('names its only peer in undelivered when that has gone, and the stream had no id', async (t) => {
+  const [clock, warnings, hosts] = [new Clock(), warningsIn(t), [] as string[]]
+  const store = storeAt(clock, 'client').on('undelivered', (missing) => hosts.push(...missing))
+  new FakePeer(store.createStream()).hello('server').stop()
+  store.counter('calls').increment()
+  await close(clock, store)
+  t.deepEqual([hosts, warnings], [['server'], []])
+})
+
+const visits: Record<string, (store: Store) => void> = {
+  'several visitors have come and gone': (store) => {
+    for (const name of ['ann', 'bob']) new FakePeer(store.createStream()).hello(name).stop()
+  },
+  'a visitor has gone that was not expected': (store) => new FakePeer(store.createStream({ expected: false })).hello().stop(),
+  'a health check has hung up': (store) => new FakePeer(store.createStream()).stop(),
+  'a peer has gone that was to get nothing': (store) => new FakePeer(store.createStream({ send: false })).hello().stop()
+}
+
+for (const [when, visit] of Object.entries(visits)) {
+  test(`does not warn at the close of a server when ${when}`, async (t) => {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const store = storeAt(clock, 'server')
+    visit(store)
+    clock.run(10)
+    store.counter('calls').increment()
+    await close(clock, store)
+    t.deepEqual(warnings, [])
+  })
+}
 
 test('warns of a write after a cut, unless the program closes both ends in one turn', async (t) => {
   for (const isTogether of [true, false]) {

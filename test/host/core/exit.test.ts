@@ -1,5 +1,5 @@
 /**
- * Tests what a process says when it runs out of work while a call still waits.
+ * Tests what a process says when it runs out of work while a call still waits, or a write is not delivered.
  */
 import { spawnSync } from 'node:child_process'
 import { pathToFileURL } from 'node:url'
@@ -14,6 +14,7 @@ function run(code: string): { status: number | null; stderr: string } {
     import { createStore, link } from ${urlOf('index.ts')}
     import { createNode } from ${urlOf('lib/entries/node.ts')}
     import { VirtualClock } from ${urlOf('lib/entries/sim.ts')}
+    import { FakePeer } from ${urlOf('test/support/stores.ts')}
     const job = createStore({ host: 'job' })
     job.counter('calls').increment()
     ${code}`
@@ -36,6 +37,33 @@ test('warns once of each pending call, with the cause, when the process runs out
   t.match(stderr, /exiting.*settled\(\) of "job".*ECONNREFUSED/)
   t.match(stderr, /exiting.*ready\(\) of "job".*ECONNREFUSED/)
   t.match(stderr, /exiting.*ready\(\) of "node".*"away" is not connected/)
+  t.end()
+})
+
+test('warns of undelivered writes when the process runs out of work without settled or close', slow, (t) => {
+  const { status, stderr } = run(`
+    new FakePeer(job.createStream()).hello('server').stop()
+    const named = createStore({ host: 'named' })
+    new FakePeer(named.createStream('link')).hello('server').stop(new Error('the cable was pulled'))
+    named.counter('calls').increment()`)
+  t.equal(status, 0)
+  t.match(stderr, /exiting.*"job" may be lost.*"server".*settled\(\)/)
+  t.match(stderr, /exiting.*"named" may be lost.*"server".*the cable was pulled/)
+  t.end()
+})
+
+test('says nothing at the exit when the peer has the writes, runs in this process, or was a visitor', slow, (t) => {
+  const { status, stderr } = run(`
+    const turn = () => new Promise((resolve) => setImmediate(resolve))
+    const [reader, server, other] = ['reader', 'server', 'other'].map((host) => createStore({ host }))
+    new FakePeer(reader.createStream()).hello('server').stop()
+    for (const name of ['ann', 'bob']) new FakePeer(server.createStream()).hello(name).stop()
+    const cut = link(job, other)
+    await job.ready()
+    cut()
+    await turn()
+    for (const store of [job, server]) store.counter('calls').increment()`)
+  t.deepEqual([status, stderr], [0, ''])
   t.end()
 })
 

@@ -12,6 +12,8 @@ export async function close(host: Host, leave: boolean, hasWarned: () => boolean
   const writes = host.ownWrites.filter(({ endAt }) => endAt === Infinity)
   const awaited = [...expected.surely, ...openEnds.flatMap(({ peer }) => peer ?? [])]
   const reachable = openEnds.filter(({ isGood, line }) => isGood && line?.isFlawless === true)
+  const isClient = host.ends.length > 0 &&
+    host.ends.every(({ label, peer }) => label === 'none' && peer !== null && peer === host.ends[0]?.peer)
   await host.close(leave)
 
   const holders = host.ends.flatMap(({ far }) => (far !== null && far.lacking(writes) === undefined ? far : []))
@@ -22,6 +24,6 @@ export async function close(host: Host, leave: boolean, hasWarned: () => boolean
     const missed = awaited.filter((name) => !holders.some((one) => one.name === name) && !host.undelivered.includes(name))
     return [...faults, ...missed.map((name) => `does not report ${name} as undelivered`)]
   }
-  const isLost = shelf === null && awaited.length > 0 && holders.length === 0
+  const isLost = shelf === null && (awaited.length > 0 || isClient) && holders.length === 0
   return isLost && !hasWarned() ? [...faults, 'loses writes without a warning'] : faults
 }

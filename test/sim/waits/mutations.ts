@@ -119,7 +119,7 @@ export const mutations: readonly Mutation[] = [
     seed: 3,
     patches: [replace('which hosts close reports', (real) =>
       function(_, absent) {
-        real.call(this, [], absent)
+        real.call(this, [], absent, null)
       })]
   },
   {

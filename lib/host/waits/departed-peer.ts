@@ -1,0 +1,85 @@
+/**
+ * Remembers for whom a host's writes are meant after that peer has gone, so that their loss brings
+ * a warning: at `close`, or when the process exits without that call.
+ *
+ * A stream that does not make its peer expected may lead to a server or to a visitor, and a server
+ * need not deliver to its visitors. So such a peer counts only if this host is evidently a client:
+ * it has had no other such peer, or it has called `ready`.
+ */
+import { warnBeforeExit } from '../../base/before-exit.js'
+import { realTime } from '../../base/time.js'
+import { WeakValues } from '../../base/weak-values.js'
+import type { Session } from '../../protocol/sync/session.js'
+import type { Core } from '../core/core.js'
+import { hasFoundNoServer, hasWrites, peerText } from './graceful-close.js'
+import { failureText } from './last-failure.js'
+
+/** The hosts of this process for which the user has created streams, by author id. */
+const hostsHere = /* @__PURE__ */ new WeakValues<string, DepartedPeer>()
+let isWatchingExit = false
+
+export class DepartedPeer {
+  /** The last peer that has gone without ever being expected. */
+  #unexpected: string | null = null
+  #isOneOfMany = false
+  /** The last expected peer that has closed with `leave`. */
+  #left: string | null = null
+  /** Whether the last peer runs in this process. No write would outlast the exit then anyway. */
+  #isPeerHere = false
+  #isExitWatched = false
+
+  constructor(private readonly core: Core) {}
+
+  /** The peer that should get the local writes, although it is not expected; null if there is none. */
+  get host(): string | null {
+    return this.#left ?? (this.#isOneOfMany && this.core.readiness === null ? null : this.#unexpected)
+  }
+
+  /** Call when the user creates a stream. */
+  opened(): void {
+    hostsHere.obtain(this.core.replica.own.id, () => this)
+  }
+
+  /** Call when a session's peer has identified itself. */
+  connected({ peer, options }: Session): void {
+    this.#isPeerHere = peer !== null && hostsHere.get(`${peer.host}~${peer.life}`) !== undefined
+    if (options.expected) this.#unexpected = this.#left = null
+  }
+
+  /** Call when a session has ended, before a `leave` makes its peer unexpected. */
+  ended({ peer, peerName, options, left, canConfirm }: Session): void {
+    if (!canConfirm || this.core.isClosed) return
+    if (left && this.core.expects(peerName ?? '')) this.#left = peerName
+    if (options.isAwaited !== true) return
+    if (peerName !== null && (peer === null || !options.expected) && !this.core.expects(peerName)) {
+      this.#isOneOfMany ||= this.#unexpected !== null && this.#unexpected !== peerName
+      this.#unexpected = peerName
+    }
+    if (!this.#isPeerHere && this.core.time === realTime) this.#watchExit()
+  }
+
+  /** One entry serves all hosts, so that it keeps none of them in memory. */
+  #watchExit(): void {
+    this.#isExitWatched = true
+    if (isWatchingExit) return
+    isWatchingExit = true
+    warnBeforeExit(realTime, () => {
+      isWatchingExit = false
+      return hostsHere.values().flatMap((one) => one.#takeLossAtExit() ?? [])
+    })
+  }
+
+  /** Returns the end of a warning's sentence; null if nothing is lost, or if `close` or `settled` reports it. */
+  #takeLossAtExit(): string | null {
+    const { core, core: { replica, replica: { sessions } } } = this
+    if (!this.#isExitWatched || core.isClosed || core.ackWaiter?.isWaiting === true) return null
+    this.#isExitWatched = false
+    const failure = core.lastFailure.watch()()
+    const [host = this.host] = sessions.absent.keys()
+    if ((host === null && !hasFoundNoServer(failure)) || replica.writer?.failure === null) return null
+    if (hasWrites(replica, [...sessions.absent.values(), sessions.bestGone, ...[...sessions].map(({ peer }) => peer)]))
+      return null
+    return `the latest writes of "${core.host}" may be lost: ${peerText(host)} is not connected, and has not confirmed them.` +
+      `${failureText(failure)} Connect again, and await settled() before the process ends.`
+  }
+}
