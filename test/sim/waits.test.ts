@@ -36,9 +36,11 @@ for (const [name, script] of Object.entries(stories)) {
   })
 }
 
-for (const { name, sort, seed, patches } of mutations) {
-  testOnce(`finds the planted bug: ${name}`, slow, async (t) => {
-    const undo = plant(patches)
+for (const mutation of mutations) {
+  testOnce(`finds the planted bug: ${mutation.name}`, slow, async (t) => {
+    const undo = plant(mutation.patches)
+    if ('story' in mutation) return t.notDeepEqual(await play(mutation.story).finally(undo), [])
+    const { sort, seed } = mutation
     const fault = await firstFault(sort, [seed, ...Array.from({ length: 500 }, (_, i) => i + 1)]).finally(undo)
     t.ok(fault, fault ?? 'no history finds it')
     t.equal(await firstFault(sort, [Number(/\d+/.exec(fault ?? '') ?? seed)]), null, 'that seed fails only with the bug')

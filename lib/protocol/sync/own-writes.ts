@@ -63,7 +63,8 @@ class EarlierWrites {
 
   /** Returns whether a peer holds the writes, and remembers a peer that has acknowledged all. */
   compareWith(holder: Holder): boolean {
-    const { peer } = holder
+    const { peer, obstacles } = holder
+    if (obstacles?.hasLateWrite === true) return holds(holder, this.#writes)
     if (peer && this.#holders.get(peer) === peer.resets) return true
     if (!peer || !holds({ peer }, this.#writes)) return holds(holder, this.#writes)
     this.#holders.set(peer, peer.resets)

@@ -84,15 +84,8 @@ export class SessionWrites {
 
   #holds(writes: Writes, counts: Counts): boolean {
     const { peer, serving } = this.session
-    if (peer === null || !serving || this.#hasDroppedEarly(counts)) return false
+    if (peer === null || !serving) return false
     return holds(this.session, [...writes].filter(([author]) => peer.wants(author)), counts)
-  }
-
-  /** A peer acknowledges the writes that it drops as expired, and reports only the one that expires last. */
-  #hasDroppedEarly(counts: Counts): boolean {
-    const { obstacles, replica: { log, own } } = this.session
-    if (obstacles.current !== 'expired') return false
-    return lastWrites(log.livesOf(own.host), (change) => obstacles.hasExpired(change) && counts(change)).size > 0
   }
 }
 

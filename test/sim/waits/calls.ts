@@ -3,6 +3,7 @@
  * call resolves, when it may reject, and when it must end.
  */
 import type { SettledOptions } from '../../../index.js'
+import { minute } from '../../rooms/world.js'
 import type { Host } from './host.js'
 import { nextMoment, type End } from './line.js'
 import type { Write } from './writes.js'
@@ -125,9 +126,8 @@ export class SettledCall extends Call {
     const { host, peers } = this
     const named = await host.calls.settled({ peers, timeoutMs: this.timeoutMs })
     const writes = host.unexpired(this.#writes)
-    const liars = named.filter((name) =>
-      !this.sinceCall.some(({ peer, far }) => peer === name && far?.lacking(writes) === undefined)
-    )
+    const hasWrites = (end: End): boolean => end.far?.lacking(writes) === undefined && !hasReportedDrop(end, writes)
+    const liars = named.filter((name) => !this.sinceCall.some((end) => end.peer === name && hasWrites(end)))
     const faults = liars.map((name) => `names ${name}, which lacks a write`)
     if (writes.length === 0) return faults
     const least = peers === 'connected' ? 0 : peers === 'all' ? 1 : peers
@@ -158,6 +158,15 @@ export class SettledCall extends Call {
     if (this.peers === 'all') return [...this.expectedThroughout, ...peersOf(connected)]
     return this.peers === 'connected' ? peersOf(connected.filter((end) => Math.max(end.gapMsMax, end.quietMs) < silentMs)) : []
   }
+}
+
+/**
+ * Whether a peer has said that it has dropped one of these writes. That is certain if its clock is
+ * further ahead than any write lasts, and all that it has ever received came over this stream.
+ */
+function hasReportedDrop({ host, far }: End, writes: readonly Write[]): boolean {
+  if (far?.ends.length !== 1 || far.options.shelf !== null || far.now() - host.now() < 100 * minute) return false
+  return writes.some((write) => write.endAt < Infinity && !far.has(write))
 }
 
 export function codeOf(error: Error): unknown {

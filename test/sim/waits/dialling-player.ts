@@ -18,7 +18,7 @@ import { codeOf } from './calls.js'
 import { closeMsMax } from './close.js'
 import { Player, type Restart } from './player.js'
 import { machines, type Action, type Machine, type Start } from './script.js'
-import { dataOf, Writer, type Data, type Write } from './writes.js'
+import { dataOf, Writer, type Data, type Shared, type Write } from './writes.js'
 
 const clients = ['ann', 'bob'] as const
 const address = uriOf(machines.indexOf('east'))
@@ -33,11 +33,9 @@ class Member extends Writer {
   isClosed = false
   /** Whether a connection of it may have died unnoticed. */
   isDisturbed = false
-  /** Whether its server has closed with `leave`. Its writes may then be meant for nobody. */
-  hasLostServer = false
 
-  constructor(name: string, now: () => number, writes: Write[], readonly parts: Parts) {
-    super(name, now, writes)
+  constructor(name: string, now: () => number, shared: Shared, readonly parts: Parts) {
+    super(name, now, shared)
     this.data = dataOf(parts.store)
   }
 }
@@ -83,10 +81,7 @@ export class DiallingPlayer extends Player {
     if (how === 'close' || how === 'leave') await this.#close(at, how === 'leave')
     old.isClosed = true
     this.#fleet.crash(old.name, how === 'power' ? 'power' : 'kill')
-    for (const client of at === 'east' ? clients : []) {
-      this.#on(client).isDisturbed = true
-      this.#on(client).hasLostServer ||= how === 'leave'
-    }
+    for (const client of at === 'east' ? clients : []) this.#on(client).isDisturbed = true
     await this.#start(at, this.nameAfter(action, old.name), action)
     this.#setCutOff(at, this.#cutOff.has(at))
   }
@@ -126,7 +121,7 @@ export class DiallingPlayer extends Player {
     const parts = this.script.sort === 'nodes'
       ? this.#startNode(name, options, isServer)
       : await this.world.wait(this.#startRooms(name, options, isServer))
-    const member = new Member(name, () => Math.floor(this.world.clock.date()) + aheadMs, this.writes, parts)
+    const member = new Member(name, () => Math.floor(this.world.clock.date()) + aheadMs, this.shared, parts)
     this.#members.set(machine, member)
     this.#all.push(member)
   }
@@ -216,7 +211,7 @@ export class DiallingPlayer extends Player {
     if (!isNode || member === server || server.lacking(writes) === undefined) return
     const isKept = this.#all.some((one) => one !== member && one.lacking(writes) === undefined)
     if (!member.isDisturbed) this.report(`close of ${member.name}`, ['does not deliver to the server'])
-    else if (!isKept && !member.hasLostServer && !hasWarned())
+    else if (!isKept && !hasWarned())
       this.report(`close of ${member.name}`, ['loses writes without a warning'])
   }
 }

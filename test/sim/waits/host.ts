@@ -8,7 +8,7 @@ import { Process } from '../../rooms/world/process.js'
 import { Expected } from './expected.js'
 import type { End } from './line.js'
 import type { Script, Start } from './script.js'
-import { dataOf, Writer, type Data, type Write } from './writes.js'
+import { dataOf, Writer, type Data, type Shared, type Write } from './writes.js'
 
 /** A flood has no `expect` and no `forget`. */
 type Calls = Pick<Store, 'createStream' | 'ready' | 'settled' | 'close'> & Partial<Pick<Store, 'expect' | 'forget'>>
@@ -26,9 +26,9 @@ export class Host extends Writer {
   protected readonly data: Data
   #isClosed = false
 
-  constructor({ clock, chance }: World, writes: Write[], readonly options: HostOptions) {
+  constructor({ clock, chance }: World, history: Shared, readonly options: HostOptions) {
     const { name, sort, expect, shelf, aheadMs = 0, hearsUndelivered = false } = options
-    super(name, () => Math.floor(clock.date()) + aheadMs, writes)
+    super(name, () => Math.floor(clock.date()) + aheadMs, history)
     this.process = new Process(clock)
     this.expected = new Expected(this.ends, expect)
     const shared = { host: name, expect, time: this.process, now: this.now, random: () => chance.next() }

@@ -12,6 +12,7 @@ import { AckRetry } from '../../../lib/protocol/sync/ack-retry.js'
 import { replacerOf, type Patch } from '../plant.js'
 import { method } from '../spot.js'
 import type { Script } from './script.js'
+import { stories } from './stories.js'
 
 const replace = replacerOf({
   'what a new stream means for older ones': method(Readiness, (it) => it.connected),
@@ -21,13 +22,14 @@ const replace = replacerOf({
   'which failure explains a wait': method(LastFailure, (it) => it.watch),
   'whether an id has passed to another host': method(StreamLabels, (it) => it.isReplaced),
   'what a ping does to an obstacle': method(Obstacles, (it) => it.review),
+  'whether a peer has dropped a write early': method(Obstacles, (it) => it.hasDroppedEarly),
   'when an overdue acknowledgement is asked for': method(AckRetry, (it) => it.look),
   'which hosts close reports': method(GracefulClose, (it) => it.begin),
   'which hosts get a last dial': method(Dial, (it) => it.unlinked)
 })
 
-/** `seed` is the first history of that sort that finds the bug. */
-export type Mutation = { name: string; sort: Script['sort']; seed: number; patches: readonly Patch[] }
+/** `seed` is the first history of that sort that finds the bug. A bug that random histories rarely find has a `story`. */
+export type Mutation = { name: string; patches: readonly Patch[] } & ({ sort: Script['sort']; seed: number } | { story: Script })
 
 export const mutations: readonly Mutation[] = [
   {
@@ -94,11 +96,11 @@ export const mutations: readonly Mutation[] = [
     seed: 20,
     patches: [
       replace('what a ping does to an obstacle', (real) =>
-        function(late) {
+        function() {
           const { listener } = this['session'].replica
           const { heard } = listener
           Object.assign(listener, { heard: undefined })
-          real.call(this, late)
+          real.call(this)
           Object.assign(listener, { heard })
         }),
       replace('when an overdue acknowledgement is asked for', (real) =>
@@ -121,6 +123,20 @@ export const mutations: readonly Mutation[] = [
       function(_, absent) {
         real.call(this, [], absent, null)
       })]
+  },
+  {
+    name: 'close says nothing of a server that is not expected any more',
+    sort: 'stores',
+    seed: 11,
+    patches: [replace('which hosts close reports', (real) =>
+      function(hosts, absent) {
+        real.call(this, hosts, absent, null)
+      })]
+  },
+  {
+    name: 'settled believes the vector of a peer that has dropped a write as expired',
+    story: stories['a peer with a fast clock drops one write as expired, and takes the next'],
+    patches: [replace('whether a peer has dropped a write early', () => () => false)]
   },
   {
     name: 'a closing node gives up its dials',

@@ -83,7 +83,7 @@ export class PipingPlayer extends Player {
     const { aheadMs = 0, hasJournal = false } = sort === 'stores' ? start : {}
     const shelf = hasJournal ? oldShelf ?? new Shelf(this.world.chance, { durable: 'sync' }) : null
     const expect = start.expect === undefined ? [] : [start.expect]
-    this.#hosts.set(machine, new Host(this.world, this.writes, { ...start, name, sort, aheadMs, expect, shelf }))
+    this.#hosts.set(machine, new Host(this.world, this.shared, { ...start, name, sort, aheadMs, expect, shelf }))
   }
 
   #dial({ redialMs, ...dial }: Dial): void {

@@ -4,12 +4,12 @@
 import { World } from '../../rooms/world.js'
 import { shortName } from './messages.js'
 import type { Action, Script } from './script.js'
-import type { Write } from './writes.js'
+import type { Shared } from './writes.js'
 
 export abstract class Player {
   readonly faults: string[] = []
   protected readonly world: World
-  protected readonly writes: Write[] = []
+  protected readonly shared: Shared = { writes: [], clocks: [] }
   readonly #warnings: string[] = []
   #renames = 0
 

@@ -1,6 +1,7 @@
 /**
  * Scripts of faults that random histories have found, or rarely find.
  */
+import { hour } from '../../rooms/world.js'
 import type { Script, Step } from './script.js'
 
 const route = { from: 'ann', to: 'east' } as const
@@ -29,5 +30,15 @@ export const stories = {
     { type: 'write', at: 'east', what: 'count' },
     ...dialInVain,
     { type: 'ready', at: 'ann' }
-  )
+  ),
+  'a peer with a fast clock drops one write as expired, and takes the next': {
+    ...story(
+      'stores',
+      { type: 'dial', ...route, thenMs: 500 },
+      { type: 'write', at: 'ann', what: 'offer' },
+      { type: 'write', at: 'ann', what: 'count' },
+      { type: 'settled', at: 'ann' }
+    ),
+    starts: { east: { aheadMs: 2 * hour } }
+  }
 } satisfies Record<string, Script>

@@ -19,6 +19,9 @@ export type Write = {
   readonly stampAt: number | null
 }
 
+/** What the processes of a history share: all their writes, and all their clocks. */
+export type Shared = { readonly writes: Write[]; readonly clocks: (() => number)[] }
+
 type What = Extract<Action, { type: 'write' }>['what']
 
 /** One way to write and read a store or a flood. */
@@ -29,9 +32,15 @@ export abstract class Writer {
   /** No two processes count in the same counter. */
   readonly #counter: string
   #count = 0
+  /** The writes of all processes. */
+  readonly writes: Write[]
+  readonly #clocks: Shared['clocks']
 
-  /** `now` is the process's own clock, and `writes` has the writes of all processes. */
-  constructor(readonly name: string, readonly now: () => number, readonly writes: Write[]) {
+  /** `now` is the process's own clock. */
+  constructor(readonly name: string, readonly now: () => number, { writes, clocks }: Shared) {
+    this.writes = writes
+    this.#clocks = clocks
+    clocks.push(now)
     this.#counter = `calls/${name}@${writes.length}`
   }
 
@@ -49,9 +58,13 @@ export abstract class Writer {
     return this.data.has(write)
   }
 
-  /** Returns the first of some writes that it lacks. Expiry needs correct clocks, so one that has expired here does not count. */
+  /**
+   * Returns the first of some writes that it lacks. Expiry needs correct clocks, so a write does not
+   * count if it has expired here, or if any host may have dropped it (docs/reference/clocks.md).
+   */
   lacking(writes: readonly Write[]): Write | undefined {
-    return writes.find((write) => write.endAt > this.now() && !this.has(write))
+    const endAtMin = Math.max(this.now(), ...this.#clocks.map((now) => now() - 2 * graceMs))
+    return writes.find((write) => write.endAt > endAtMin && !this.has(write))
   }
 
   /** Leaves out the writes that have expired by its clock. */

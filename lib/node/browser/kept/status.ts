@@ -113,8 +113,7 @@ export class NodeWatch {
 function isHeld(writes: Writes, links: Session[]): boolean | null {
   const serving = links.filter((link) => link.serving)
   if (serving.length === 0) return null
-  // A peer also acknowledges the writes that it drops as expired.
-  return serving.some((link) => link.obstacles.current !== 'expired' && holds(link, writes, isLasting))
+  return serving.some((link) => holds(link, writes, isLasting))
 }
 
 /** Says why waiting alone will not bring a link in sync. */
