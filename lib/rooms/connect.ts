@@ -79,6 +79,7 @@ export class RoomsConnection {
     onError: (thrown) => this.rooms.report('error', thrown, null)
   })
   private readonly waiters: Waiters
+  private readonly contact: Contact
   private readonly redial: Redial<RoomsLink>
   private readonly alarm: Alarm
   private readonly stopWatching: () => void
@@ -105,7 +106,7 @@ export class RoomsConnection {
     this.waiters = new Waiters(time)
     this.alarm = alarmOf(time, () => this.review())
     this.status = this.published.handle
-    const contact = new Contact(id, {
+    this.contact = new Contact(id, {
       wants: rooms.streams.testOf(want),
       hasFailed: () => this.redial.hasFailed,
       isClosed: () => this.isClosed && !rooms.isClosed,
@@ -118,7 +119,7 @@ export class RoomsConnection {
       dial: async (_, signal) => dialler.dial(typeof uri === 'string' ? uri : dialler.read(await until(signal, uri)), signal),
       open: (onEnd) => {
         const given = { want, allow, id, onEnd }
-        return this.linkOf(want === false ? rooms.createStream(given) : rooms.streams.create(given, contact))
+        return this.linkOf(want === false ? rooms.createStream(given) : rooms.streams.create(given, this.contact))
       },
       wait: ({ failures, error }) => this.onFailure(failures, error)
     })
@@ -130,7 +131,7 @@ export class RoomsConnection {
       rooms.off('close', onClose)
     }
     this.redial.begin()
-    rooms.streams.expect(contact)
+    rooms.streams.expect(this.contact)
   }
 
   /**
@@ -159,7 +160,7 @@ export class RoomsConnection {
     if (this.isClosed) return
     this.stop()
     this.redial.link?.end()
-    this.rooms.streams.reviewPeers()
+    this.rooms.streams.reviewPeer(this.contact)
   }
 
   /** @internal Why the sync does not advance, although the peer can be reached; null unless it is stalled. */
@@ -212,7 +213,7 @@ export class RoomsConnection {
   private onFailure(failures: number, error: Error | null): void {
     this.reviewSoon()
     if (error !== null) this.rooms.streams.noteFailure(error, null)
-    this.rooms.streams.reviewPeers()
+    this.rooms.streams.reviewPeer(this.contact)
     if (this.published.hasSubscribers || this.waiters.size > 0) return
     const subject = `the rooms of "${this.rooms.host}" cannot connect to ${this.redial.uri}`
     warnOfDial(error, failures, { host: this, subject, hint: "subscribe to the connection's status" })

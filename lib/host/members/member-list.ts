@@ -36,6 +36,8 @@ export class MemberList {
   own: MemberEntry
   /** The missing members, and since when each is missing. */
   readonly missing = new Map<string, number>()
+  /** Grows with each change of a member's state or addresses. */
+  version = 0
   /** The highest count of this host that it made or heard. */
   #count: number
   #countAt: number
@@ -44,7 +46,7 @@ export class MemberList {
   /** The members that closed or left, oldest first. They make space for new members. */
   readonly #ended = new Set<string>()
   /** The members that have a link that is in sync. */
-  #linked: ReadonlySet<string> = new Set()
+  readonly #linked = new Set<string>()
   /** The last entry that each lost link delivered about its own peer, and when to tell others. */
   readonly #lost = new Map<string, { entry: MemberEntry; tellAt: number }>()
   /** No count ages beyond `freshMs`, and no loss is to be told, before this time. */
@@ -126,12 +128,12 @@ export class MemberList {
     return true
   }
 
-  /** Sets the members that have a link that is in sync. */
-  setLinked(hosts: ReadonlySet<string>, now: number): void {
-    const before = this.#linked
-    this.#linked = hosts
-    for (const host of before) if (!hosts.has(host)) this.#judge(host, now)
-    for (const host of hosts) if (!before.has(host)) this.#judge(host, now)
+  /** Sets whether a member has a link that is in sync. */
+  setLinked(host: string, isLinked: boolean, now: number): void {
+    if (isLinked === this.#linked.has(host)) return
+    if (isLinked) this.#linked.add(host)
+    else this.#linked.delete(host)
+    this.#judge(host, now)
   }
 
   /**
@@ -240,6 +242,7 @@ export class MemberList {
     const sinceAt = before?.state === state ? before.sinceAt : state === 'there' ? now : entry.madeAt
     const status = { host, state, sinceAt, uris: entry.uris }
     this.#statuses.set(host, status)
+    this.version += 1
     this.#changes.push({ ...status, wasListed: before !== undefined && before.state !== 'left' })
     if (state === 'missing') this.missing.set(host, sinceAt)
     else this.missing.delete(host)
@@ -262,6 +265,7 @@ export class MemberList {
   #forget(host: string, now: number): void {
     const before = this.stateOf(host)
     if (before !== 'left') this.#changes.push({ host, state: 'left', sinceAt: now, uris: [], wasListed: true })
+    this.version += 1
     for (const index of [this.#entries, this.#statuses, this.#ended, this.#lost, this.missing]) index.delete(host)
   }
 }

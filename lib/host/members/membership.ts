@@ -1,10 +1,12 @@
 /**
  * Runs the member list (`member-list.ts`) of a host: gives it the time and the state of the sessions, and
  * passes its news to them. With `expect: 'all'`, it also adds the members to the host's doubts.
+ *
+ * An event on a link visits only the links with that host. A change of the list visits all.
  */
 import type { Peer } from '../../protocol/sync/peer.js'
 import type { Session } from '../../protocol/sync/session.js'
-import { countMs } from './entry.js'
+import { countMs, type MemberEntry } from './entry.js'
 import { MemberList, type MemberChange, type MemberStatus } from './member-list.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Coherence, Finding, MemberDoubts } from '../core/coherence.js'
@@ -37,10 +39,19 @@ export class Membership implements MemberDoubts {
   node: MemberNode | null = null
   isClosed = false
   readonly #links = new Map<Session, MemberLink>()
+  /** The sessions whose links were in sync at their last review. */
+  readonly #inSync = new Set<Session>()
+  /** The expected hosts that are connected, and whose list is still to come. */
+  readonly #awaited = new Set<string>()
+  /** The hosts that have sent entries since the last update. */
+  readonly #heard = new Set<string>()
+  /** What the doubts about all hosts depend on, as of the last review. */
+  #reviewed = { version: 0, hasLinkInSync: false }
   readonly #alarm: Alarm
   /** The members that have left, and that the next update is to stop expecting. */
   readonly #left = new Set<string>()
-  #pruneAt = 0
+  /** When all links are next pruned and reviewed. */
+  #upkeepAt = 0
   #isUpdateDue = false
   /** The wall clock minus the monotonic clock. It is kept, so that `since` does not jitter. */
   #offsetMs = 0
@@ -70,15 +81,11 @@ export class Membership implements MemberDoubts {
     this.#links.set(session, link)
   }
 
-  /** Call when a session has ended. A link that does not concern the list is never reviewed. */
+  /** Call when a session has ended. A review of its host must follow. */
   detach(session: Session): void {
-    if (session.peer === null || !this.concerns(session.peer.host, session.peer)) this.#links.delete(session)
-  }
-
-  concerns(host: string, ended: Peer | null): boolean {
-    const isNode = (peer: Peer | null): boolean => ['members', 'node'].some((feature) => peer?.greeting.features.has(feature))
-    return this.coherence.expected.has(host) || this.list.stateOf(host) !== undefined || isNode(ended) ||
-      this.core.replica.sessions.with(host).some(({ peer }) => isNode(peer))
+    const link = this.#links.get(session)
+    if (link !== undefined && !this.isClosed) this.#reviewLink(link, this.core.time.now())
+    this.#links.delete(session)
   }
 
   /** Converts a time of the list to the wall clock. */
@@ -101,14 +108,13 @@ export class Membership implements MemberDoubts {
 
   /** Whether an expected host is connected, and its list is still to come. */
   get awaitsList(): boolean {
-    return [...this.#links.values()].some(({ session, exchange }) => {
-      return exchange !== null && exchange.peerEntry === undefined && this.coherence.expected.has(hostOf(session))
-    })
+    return this.#awaited.size > 0
   }
 
   /** Applies the entries that a link has received. */
   received(link: MemberLink): void {
     this.#take(link, this.core.time.now())
+    this.#heard.add(hostOf(link.session))
     this.updateSoon()
   }
 
@@ -134,31 +140,50 @@ export class Membership implements MemberDoubts {
     this.#alarm(Infinity)
   }
 
-  amend(findings: Map<string, Finding>): void {
-    if (this.isClosed) return
-    this.#reviewLinks(this.core.time.now())
-    if (!this.expectsAll) return
-    for (const [host, finding] of findings) {
-      const isLinkDoubt = finding.why === 'disconnected' || finding.why === 'silent' || finding.why === 'unclaimed'
-      if (isLinkDoubt && (this.#isThere(host) || this.#hasClosedInService(host))) finding.why = null
-    }
-    const add = (host: string, finding: Finding): void => {
-      if ((findings.get(host)?.why ?? null) === null) findings.set(host, finding)
-    }
-    for (const [host, sinceAt] of this.list.missing) add(host, { why: 'missing', count: 0, since: this.dateOf(sinceAt) })
-    // After a pause, the counts are still fresh, but all links may have changes to bring.
-    const hasLinkInSync = [...this.#links.values()].some(({ isInSync }) => isInSync)
-    for (const link of this.#links.values()) {
-      const isBehind = !hasLinkInSync && link.exchange !== null && link.session.afterSilence.isOpen
-      const why = isBehind ? 'unclaimed' : this.#doubtOfList(link)
-      if (why !== null) add(hostOf(link.session), { why, count: 0 })
-    }
+  hosts(): string[] {
+    return [...this.list.missing.keys(), ...[...this.#links.keys()].flatMap(({ peer }) => peer?.host ?? [])]
   }
 
-  get relays(): Session[] | null {
-    return this.expectsAll && !this.isClosed
-      ? [...this.#links.values()].flatMap((link) => (link.isInSync ? [link.session] : []))
-      : null
+  reviewLinks(host: string): boolean {
+    if (this.isClosed) return false
+    const { list } = this
+    const now = this.core.time.now()
+    const links = this.#linksWith(host)
+    for (const link of links) this.#reviewLink(link, now)
+    list.setLinked(host, links.some(({ session }) => this.#inSync.has(session)), now)
+    const lacksList = links.some(({ exchange }) => exchange !== null && exchange.peerEntry === undefined)
+    if (lacksList && this.coherence.expected.has(host)) this.#awaited.add(host)
+    else this.#awaited.delete(host)
+    if (list.hasChanges || this.#left.size > 0 || now >= list.deadlineAt) this.updateSoon()
+    else this.#alarm(list.deadlineAt)
+    const hasLinkInSync = this.#inSync.size > 0
+    if (this.#reviewed.version === list.version && this.#reviewed.hasLinkInSync === hasLinkInSync) return false
+    this.#reviewed = { version: list.version, hasLinkInSync }
+    return this.expectsAll
+  }
+
+  amend(host: string, finding: Finding | null): Finding | null {
+    if (this.isClosed || !this.expectsAll) return finding
+    const found = finding?.why ?? null
+    const isLinkDoubt = found === 'disconnected' || found === 'silent' || found === 'unclaimed'
+    if (isLinkDoubt ? !this.#isThere(host) && !this.#hasClosedInService(host) : found !== null) return finding
+    const sinceAt = this.list.missing.get(host)
+    if (sinceAt !== undefined) return { why: 'missing', count: 0, since: this.dateOf(sinceAt) }
+    for (const link of this.#linksWith(host)) {
+      // After a pause, the counts are still fresh, but all links may have changes to bring.
+      const isBehind = this.#inSync.size === 0 && link.exchange !== null && link.session.afterSilence.isOpen
+      const why = isBehind ? 'unclaimed' : this.#doubtOfList(link)
+      if (why !== null) return { why, count: 0 }
+    }
+    return null
+  }
+
+  get relays(): Iterable<Session> | null {
+    return this.expectsAll && !this.isClosed ? this.#inSync : null
+  }
+
+  #linksWith(host: string): MemberLink[] {
+    return this.core.replica.sessions.with(host).flatMap((session) => this.#links.get(session) ?? [])
   }
 
   /** A node expects an address until a host has answered there. */
@@ -183,21 +208,14 @@ export class Membership implements MemberDoubts {
     return exchange.isTaken ? null : 'unlisted'
   }
 
-  /** Tells the list which links are in sync, and which were lost. */
-  #reviewLinks(now: number): void {
-    const linked = new Set<string>()
-    for (const link of this.#links.values()) {
-      link.review()
-      const { session, isResponsive } = link
-      const isLost = link.takeLoss()
-      if (session.state !== 'open') this.#links.delete(session)
-      if (link.isInSync) linked.add(hostOf(session))
-      if (isResponsive) this.#take(link, now)
-      else if (isLost) this.#lose(link, now)
-    }
-    this.list.setLinked(linked, now)
-    if (this.list.hasChanges || this.#left.size > 0 || now >= this.list.deadlineAt) this.updateSoon()
-    else this.#alarm(this.list.deadlineAt)
+  /** Notes whether a link is in sync, and passes its entries or its loss to the list. */
+  #reviewLink(link: MemberLink, now: number): void {
+    link.review()
+    const isLost = link.takeLoss()
+    if (link.isInSync) this.#inSync.add(link.session)
+    else this.#inSync.delete(link.session)
+    if (link.isResponsive) this.#take(link, now)
+    else if (isLost) this.#lose(link, now)
   }
 
   /** Handles a link that has just ended or fallen silent. */
@@ -209,7 +227,7 @@ export class Membership implements MemberDoubts {
   }
 
   #isResponsive(host: string): boolean {
-    return [...this.#links.values()].some((link) => link.isResponsive && link.exchange !== null && hostOf(link.session) === host)
+    return this.#linksWith(host).some((link) => link.isResponsive && link.exchange !== null)
   }
 
   #take(link: MemberLink, now: number): void {
@@ -224,13 +242,12 @@ export class Membership implements MemberDoubts {
     const now = this.core.time.now()
     list.tick(now)
     const news = list.takeNews(now)
-    for (const { session, exchange, isSending } of this.#links.values()) {
-      if (now >= this.#pruneAt) exchange?.prune(now)
-      if (news.length === 0 || !isSending) continue
-      exchange?.offer(news)
-      session.wake()
+    const isUpkeepDue = now >= this.#upkeepAt
+    if (isUpkeepDue) {
+      this.#upkeepAt = now + countMs
+      for (const { exchange } of this.#links.values()) exchange?.prune(now)
     }
-    if (now >= this.#pruneAt) this.#pruneAt = now + countMs
+    if (news.length > 0) this.#offer(news)
     const changes = list.takeChanges()
     this.#alarm(list.deadlineAt)
     // A host that the user expects by name may have left long before this host started.
@@ -240,8 +257,19 @@ export class Membership implements MemberDoubts {
     const left = [...this.#left]
     this.#left.clear()
     for (const host of left) this.#stopExpecting(host)
-    this.reviewDoubts()
+    const heard = [...this.#heard]
+    this.#heard.clear()
+    if (isUpkeepDue || changes.length > 0) this.reviewDoubts()
+    else for (const host of heard) this.core.reviewPeers(host)
     if (changes.length > 0) this.node?.onChanges(changes)
+  }
+
+  #offer(news: readonly MemberEntry[]): void {
+    for (const { session, exchange, isSending } of this.#links.values()) {
+      if (!isSending) continue
+      exchange?.offer(news)
+      session.wake()
+    }
   }
 
   /** Treats a removed member like a peer that closed with `leave`. */

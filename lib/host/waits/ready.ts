@@ -38,9 +38,10 @@ export class Readiness {
 
   /** `checkOpen` throws once the caller's store is closed. */
   async wait(timeoutMs: number | undefined, checkOpen: () => void): Promise<void> {
-    const { coherence: { connecting }, replica: { sessions } } = this.core
+    const { coherence, replica: { sessions } } = this.core
+    const connecting = coherence.connecting?.()
     doubtOlderStreams(sessions)
-    if (connecting !== null) raiseDoubt(connecting, [...sessions].filter(({ options }) => options.isLocal !== true))
+    if (connecting !== undefined) raiseDoubt(connecting, [...sessions].filter(({ options }) => options.isLocal !== true))
     await this.#waits.until(new ReadyWait(this.core, checkOpen), timeoutMs)
   }
 

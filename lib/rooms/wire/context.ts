@@ -22,8 +22,8 @@ export type StreamContext = RoomContext & {
   /** Identifies this start of the host, so that it notices a stream to itself. */
   readonly token: string
   readonly random: () => number
-  /** What a stream knows of its peer may have changed: for one room, or for all. */
-  reviewPeers(name?: string): void
+  /** What a stream's link knows of its peer may have changed: for one room, or for all. */
+  reviewPeer(link: object, name?: string): void
   /** Counts a room that a peer has asked for in vain. */
   countRefusal(): void
 }

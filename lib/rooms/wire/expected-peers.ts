@@ -6,78 +6,137 @@
  * `settled()`. Until a peer has said its name, its stream's `id` stands for it.
  *
  * An empty room also expects the peers that are `away`, until it has met each. They may have its data.
+ *
+ * News of one peer visits no other peer, unless it changes which of these rules apply.
  */
+import { LazyMap } from '../../base/lazy.js'
+import type { Session } from '../../protocol/sync/session.js'
 import type { LoadedStore } from '../loaded-store.js'
 import type { Contact, Standing } from './contact.js'
 
-/** `isMet`: the room has been in sync with this peer. */
-type Known = { standing: Standing; host: string | null; isMet: boolean }
+type Known = {
+  standing: Standing
+  host: string | null
+  /** Whether the room has been in sync with this peer. */
+  isMet: boolean
+  /** The name under which the core expects the peer; null if it does not. */
+  label: string | null
+}
+
+/** Which of the lost peers a room expects. */
+type Lost = 'none' | 'dialled' | 'all'
+
+/** Several peers can have one label, for example before their hello. */
+type ByLabel = LazyMap<string, Set<Contact>>
+
+const contactOf = /* @__PURE__ */ new WeakMap<Session, Contact>()
 
 export class ExpectedPeers {
   readonly #known = new Map<Contact, Known>()
-  #expected: string[] = []
+  readonly #expected: ByLabel = new LazyMap()
+  readonly #joining: ByLabel = new LazyMap()
+  #awaitedCount = 0
+  #unmetCount = 0
+  #lost: Lost = 'none'
+  #expectsUnmet = false
+  /** Streams come and go without end, so this one stands for all that are gone. */
+  #gone: Contact | null = null
   /** Whether the room has been in sync with any of these peers. */
   #hasArrived = false
   /** Whether the room is empty, and a peer that it has not met may have data. Its first change needs a review. */
   isBlank = true
 
-  constructor(private readonly name: string, readonly store: LoadedStore) {}
+  constructor(private readonly name: string, readonly store: LoadedStore) {
+    store.core.coherence.connecting = () => [...this.#known.keys()].filter(isConnecting).at(-1)
+  }
 
-  /** A room that `isClosing` forgets no peer, so that `undelivered` names it. */
+  /** Returns the peers that an event of the core about a host may concern. */
+  contactsOf(host: string): Contact[] {
+    const ofSessions = this.store.core.replica.sessions.with(host).flatMap((session) => contactOf.get(session) ?? [])
+    return [...ofSessions, ...this.#expected.get(host) ?? []]
+  }
+
+  /** Takes the news of some peers. A room that `isClosing` forgets no peer, so that `undelivered` names it. */
   review(contacts: Iterable<Contact>, isClosing: boolean): void {
-    for (const contact of new Set([...this.#known.keys(), ...contacts])) this.#update(contact, isClosing)
-    const unmet = this.#unmet()
-    if (this.#known.size + this.#expected.length === 0) return
-    const awaited = [...this.#known].filter(([, { standing }]) => standing === 'awaited')
-    const chosen = [...awaited.length > 0 ? awaited : this.lost(), ...unmet]
-    for (const [contact, { standing }] of this.#known) {
-      if (standing === 'gone' && !chosen.some(([one]) => one === contact)) this.#known.delete(contact)
-    }
-    const joining = awaited.filter(([contact]) => this.#isJoining(contact))
-    const before = new Set(this.#expected)
-    const now = new Set(chosen.map(labelOf))
-    this.#expected = [...now]
-    this.store.core.coherence.exchange(
-      [...now].filter((whom) => !before.has(whom)),
-      [...before].filter((whom) => !now.has(whom)),
-      new Map(joining.map((entry) => [labelOf(entry), entry[0].id])),
-      [...this.#known.keys()].filter(isConnecting).at(-1) ?? null
-    )
-    this.store.core.reviewPeers()
+    const due = new Set([...this.#gone === null ? [] : [this.#gone], ...contacts])
+    for (const contact of due) this.#update(contact, isClosing)
+    this.isBlank &&= this.store.isEmpty && (this.#unmetCount > 0 || !this.#hasArrived)
+    if (this.#known.size === 0) return
+    // The user's `expect` replaces the peers that may have the data of an empty room.
+    const [lost, expectsUnmet] = [this.lost(), this.isBlank && this.store.core.coherence.named.size === 0]
+    const hasSameRules = lost === this.#lost && expectsUnmet === this.#expectsUnmet
+    this.#lost = lost
+    this.#expectsUnmet = expectsUnmet
+    this.#gone = null
+    const wasExpected = new Map<string, boolean>()
+    for (const contact of hasSameRules ? due : this.#known.keys()) this.#relabel(contact, wasExpected)
+    this.#tellCore(wasExpected)
   }
 
-  /** The peers that may have the data of an empty room. The user's `expect` replaces them. */
-  #unmet(): [Contact, Known][] {
-    if (!this.isBlank) return []
-    const { core, isEmpty } = this.store
-    const unmet = [...this.#known].filter(([, { standing, isMet }]) => !isMet && (standing === 'awaited' || standing === 'away'))
-    this.isBlank = isEmpty && (unmet.length > 0 || !this.#hasArrived)
-    return this.isBlank && core.coherence.named.size === 0 ? unmet : []
-  }
-
-  /** The lost peers that nothing replaces. The user's `expect` does, and so does a visitor, unless the peer is dialled. */
-  private lost(): [Contact, Known][] {
-    if (this.store.core.coherence.named.size > 0) return []
-    const hasVisitor = this.store.syncedHosts.some((host) => !this.#expected.includes(host))
-    const lost = [...this.#known].filter(([{ dialling }, { standing }]) =>
-      !hasVisitor || (dialling !== null && standing !== 'gone')
-    )
-    // Streams come and go without end, so one stands for all that are gone.
-    const gone = lost.find(([{ isExpectedBack }, { standing }]) => standing === 'gone' && (isExpectedBack || !this.#hasArrived))
-    return lost.filter((entry) => entry === gone || entry[1].standing !== 'gone')
+  /** An awaited peer or the user's `expect` replaces the lost peers. So does a visitor, unless they are dialled. */
+  private lost(): Lost {
+    if (this.#awaitedCount + this.store.core.coherence.named.size > 0) return 'none'
+    return this.store.hasSyncedPeer((host) => !this.#expected.has(host)) ? 'dialled' : 'all'
   }
 
   #update(contact: Contact, isClosing: boolean): void {
     const before = this.#known.get(contact)
     const standing = isClosing && before !== undefined ? before.standing : contact.standingIn(this.name)
-    if (standing === 'unwanted' || (standing === 'gone' && before === undefined)) {
-      this.#known.delete(contact)
-      return
-    }
+    if (before === undefined && (standing === 'unwanted' || standing === 'gone')) return
+    const known = before ?? { standing, host: null, isMet: false, label: null }
+    if (before !== undefined) this.#count(known, -1)
+    known.standing = standing
     const session = contact.link?.wanting?.sessionOf(this.name)
-    const isMet = before?.isMet === true || session?.isLive === true
-    this.#hasArrived ||= isMet
-    this.#known.set(contact, { standing, host: session?.host ?? before?.host ?? null, isMet })
+    if (session != null) {
+      contactOf.set(session.session, contact)
+      known.host = session.host ?? known.host
+      known.isMet ||= session.isLive
+    }
+    this.#hasArrived ||= known.isMet
+    this.#known.set(contact, known)
+    this.#count(known, 1)
+  }
+
+  #count(known: Known, step: 1 | -1): void {
+    if (known.standing === 'awaited') this.#awaitedCount += step
+    if (isUnmet(known)) this.#unmetCount += step
+  }
+
+  #isExpected({ dialling, isExpectedBack }: Contact, known: Known): boolean {
+    const { standing } = known
+    if (standing === 'unwanted') return false
+    if (standing === 'gone') return this.#lost === 'all' && this.#gone === null && (isExpectedBack || !this.#hasArrived)
+    const isMissed = this.#lost === 'all' || (this.#lost === 'dialled' && dialling !== null)
+    return standing === 'awaited' || isMissed || (this.#expectsUnmet && isUnmet(known))
+  }
+
+  /** Decides under which label a peer is expected, if at all. Adds its old and its new label to `wasExpected`. */
+  #relabel(contact: Contact, wasExpected: Map<string, boolean>): void {
+    const known = this.#known.get(contact)
+    if (known === undefined) return
+    const { standing, host, label: before } = known
+    const label = this.#isExpected(contact, known) ? host ?? String(contact.id ?? 'the peer') : null
+    known.label = label
+    for (const one of [before, label]) if (one !== null && !wasExpected.has(one)) wasExpected.set(one, this.#expected.has(one))
+    move(this.#expected, contact, before, label)
+    move(this.#joining, contact, before, standing === 'awaited' && this.#isJoining(contact) ? label : null)
+    if (standing === 'gone' && label !== null) this.#gone = contact
+    else if (standing === 'gone' || standing === 'unwanted') this.#known.delete(contact)
+  }
+
+  #tellCore(wasExpected: ReadonlyMap<string, boolean>): void {
+    const { core, core: { coherence } } = this.store
+    const labels = [...wasExpected.keys()]
+    const kept = labels.filter((label) => this.#expected.has(label))
+    const added = kept.filter((label) => wasExpected.get(label) === false)
+    for (const label of added) coherence.expect(label)
+    for (const label of labels) {
+      const [joining] = this.#joining.get(label) ?? []
+      coherence.setJoining(label, joining?.id)
+      if (!this.#expected.has(label) && !coherence.named.has(label)) coherence.forget(label)
+    }
+    // No wait may end between two reviews, so all new doubts must be known before an old one goes.
+    for (const label of added.length > 1 ? [null] : new Set([...added, ...kept, ...labels])) core.reviewPeers(label)
   }
 
   #isJoining({ link }: Contact): boolean {
@@ -91,6 +150,16 @@ function isConnecting({ link, dialling }: Contact): boolean {
   return dialling === null && link?.isGreeted === false
 }
 
-function labelOf([{ id }, { host }]: [Contact, Known]): string {
-  return host ?? String(id ?? 'the peer')
+/** Whether a peer may have data that an empty room has not seen. */
+function isUnmet({ standing, isMet }: Known): boolean {
+  return !isMet && (standing === 'awaited' || standing === 'away')
+}
+
+/** Moves a peer from one label to another. Null stands for none. */
+function move(byLabel: ByLabel, contact: Contact, from: string | null, to: string | null): void {
+  if (to !== null) byLabel.set(to, (byLabel.get(to) ?? new Set<Contact>()).add(contact))
+  if (from === null || from === to) return
+  const others = byLabel.get(from)
+  others?.delete(contact)
+  if (others?.size === 0) byLabel.delete(from)
 }

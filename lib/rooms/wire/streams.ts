@@ -34,6 +34,7 @@ export class Streams {
   refusals = 0
   readonly #wanting = new Set<WantingEnd>()
   readonly #contacts = new Set<Contact>()
+  readonly #contactOf = new WeakMap<object, Contact>()
   /** For each room in memory that the application has opened. */
   readonly #expected = new Map<string, ExpectedPeers>()
   #isClosing = false
@@ -55,7 +56,7 @@ export class Streams {
       watchers: new Watchers(),
       refused: new Watchers(),
       kept: new Set(),
-      reviewPeers: (name) => this.reviewPeers(name),
+      reviewPeer: (link, name) => this.reviewPeer(this.#contactOf.get(link), name),
       pace: new LoadPace(context.limits.allLoadsPerSecondMax),
       // The hosts of a simulation may have equal seeds.
       token: sha256(encoder.encode(host + hexOf(tokenDigits, random))).slice(0, tokenDigits),
@@ -87,6 +88,7 @@ export class Streams {
     for (const name of [...this.#expected.keys()]) wanting.list.consider(name)
     const peer = contact ?? new Contact(link.id)
     peer.use(link)
+    this.#contactOf.set(link, peer)
     this.expect(peer)
     return stream
   }
@@ -94,7 +96,7 @@ export class Streams {
   /** Lets the open rooms expect a peer, until it is gone. */
   expect(contact: Contact): void {
     this.#contacts.add(contact)
-    this.reviewPeers()
+    this.reviewPeer(contact)
   }
 
   /** Asks `allow` and `want` again. For one room, it visits only the streams that the room concerns. */
@@ -110,9 +112,14 @@ export class Streams {
 
   /** Tells one open room, or all, which peers to expect now. */
   reviewPeers(name?: string): void {
-    if (name !== undefined) return this.#expected.get(name)?.review(this.#contacts, this.#isClosing)
-    for (const contact of this.#contacts) if (contact.isGone) this.#contacts.delete(contact)
-    for (const peers of this.#expected.values()) peers.review(this.#contacts, this.#isClosing)
+    this.#tellRooms(this.#contacts, name)
+  }
+
+  /** Like `reviewPeers`, if nothing has changed about the other peers. A stream that wants no rooms has no contact. */
+  reviewPeer(contact: Contact | undefined, name?: string): void {
+    if (contact === undefined) return
+    if (name === undefined && contact.isGone) this.#contacts.delete(contact)
+    this.#tellRooms([contact], name)
   }
 
   /** Tells the open rooms why a dial or a stream has failed, for the messages of their waits. */
@@ -173,13 +180,20 @@ export class Streams {
     })
   }
 
+  #tellRooms(contacts: Iterable<Contact>, name: string | undefined): void {
+    if (name !== undefined) return this.#expected.get(name)?.review(contacts, this.#isClosing)
+    for (const peers of this.#expected.values()) peers.review(contacts, this.#isClosing)
+  }
+
   #watchPeers(name: string): void {
     const store = this.#context.cache.find(name)?.store
     if (store?.core.isClosed !== false) return
     const { core } = store
-    this.#expected.set(name, new ExpectedPeers(name, store))
+    const peers = new ExpectedPeers(name, store)
+    this.#expected.set(name, peers)
     core.attach({ close: () => void this.#expected.delete(name) })
-    for (const event of ['connect', 'sync', 'disconnect'] as const) core.on(event, () => this.reviewPeers(name))
+    const review = ({ host }: { host: string }): void => this.#tellRooms(peers.contactsOf(host), name)
+    core.on('connect', review).on('sync', review).on('disconnect', review)
   }
 
   #ended(stream: RoomsStream, { onEnd }: RoomsStreamOptions, error: Error | null): void {
@@ -192,7 +206,7 @@ export class Streams {
     } catch (thrown) {
       this.#context.report('error', thrown, null)
     }
-    if (stream.link.wanting !== null) this.reviewPeers()
+    this.reviewPeer(this.#contactOf.get(stream.link))
   }
 
   /** The event `error` is not for a missing server or a lost connection, because those are no fault of the rooms. */

@@ -70,7 +70,7 @@ export class WantingEnd {
     this.#checkAlarm = alarmOf(context.time, () => this.#checkRunning(), true)
     this.list = new WantList(context, carrier.outbox, wants, {
       considered: (name, isWanted) => {
-        context.reviewPeers(name)
+        context.reviewPeer(carrier, name)
         if (isWanted) this.#visitIfHeld(name)
         else this.#forget(name)
       },
@@ -141,8 +141,8 @@ export class WantingEnd {
 
   /** A session has begun, or is live now. Users see it only when it replaces the room's parked session. */
   takeStep({ name, session }: Channel): void {
+    this.context.reviewPeer(this.carrier, name)
     if (session?.isLive !== true) return session?.setHidden(this.parkedSessions.has(name))
-    this.context.reviewPeers(name)
     this.parkedSessions.get(name)?.end(true)
     this.#slots.askToKeep(this.#attempts.get(name))
   }
@@ -274,7 +274,7 @@ export class WantingEnd {
     plan?.()
     if (task.isUnavailable) this.parkedSessions.get(task.name)?.end()
     else this.parkedSessions.get(task.name)?.outdate()
-    this.context.reviewPeers(task.name)
+    this.context.reviewPeer(this.carrier, task.name)
     if (!this.#isStopped && task.takeReport(time.now()))
       report(obstacle === 'forbidden' ? obstacle : 'stalled', task.row(this.carrier.id, obstacle))
   }
@@ -288,7 +288,7 @@ export class WantingEnd {
       if (task.heapIndex >= 0) this.#owe(task, 0)
       else if (!this.#attempts.has(name)) this.#tasks.delete(name)
       this.#visitIfHeld(name)
-      this.context.reviewPeers(name)
+      this.context.reviewPeer(this.carrier, name)
     }
     if (verdict === verdicts.differs) this.news(name)
   }

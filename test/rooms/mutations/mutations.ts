@@ -305,7 +305,7 @@ const ofOpenRooms: Mutation[] = [
   {
     name: 'a room forgets a peer that it has lost',
     foundBy: 'is never coherent when a new room is refused, and then loses its stream',
-    patches: [replace('which lost peers a room expects', () => () => [])]
+    patches: [replace('which lost peers a room expects', () => () => 'none')]
   },
   {
     name: 'no session is kept',
