@@ -120,6 +120,7 @@ export class Links {
    */
   reportLost(host: string, unconfirmed: readonly PendingPacket[] = []): void {
     for (const pending of unconfirmed) this.node.reportLost(host, pending, true)
+    if (this.node.packets.outbox(host) === null) return
     if (!this.dial.keeps(host) && this.dial.link(host) === null && !this.open.hasHost(host)) this.node.dropUnsent(host)
   }
 

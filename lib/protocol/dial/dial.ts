@@ -10,6 +10,7 @@
 import { isGossipError, type GossipErrorCode } from '../../base/errors.js'
 import type { Limits } from '../../base/limits.js'
 import type { DialAction, DialInput } from './actions.js'
+import { ActivePairs } from './active-pairs.js'
 import { DialScheduler } from './dial-scheduler.js'
 import { InboundLimits } from './inbound-limits.js'
 import { Link, type LinkEnd, type LinkMessage, type PeerIdentity } from './link.js'
@@ -43,6 +44,7 @@ export class Dial<Connection = unknown> {
   readonly #inbound: InboundLimits
   /** The hosts reported as `connected`, with their link; null for a kept host that has lost it. */
   readonly #reported = new Map<string, Link | null>()
+  readonly #active = new ActivePairs()
   /** The actions of the current input. */
   readonly #actions: DialAction<Connection>[] = []
   #linkCount = 0
@@ -74,9 +76,7 @@ export class Dial<Connection = unknown> {
 
   /** When the next `tick` input is due. */
   get deadlineAt(): number {
-    let at = this.scheduler.deadlineAt
-    for (const pair of this.pairs.values()) at = Math.min(at, pair.deadlineAt)
-    return at
+    return Math.min(this.scheduler.deadlineAt, this.#active.deadlineAt)
   }
 
   /** Whether `outboundMax` hosts and addresses are kept. */
@@ -86,12 +86,12 @@ export class Dial<Connection = unknown> {
 
   /** The number of hosts whose link this node has dialled. */
   get outboundLinks(): number {
-    return [...this.pairs.values()].filter(({ chosen }) => chosen !== null && chosen.uri !== null).length
+    return this.#active.dialled().length
   }
 
   /** The number of further links that fit under `peersMax`. Each kept host has a reserved one. */
   get space(): number {
-    const meshLinks = [...this.pairs.values()].filter(({ host, chosen }) => chosen?.member != null && !this.keeps(host))
+    const meshLinks = this.#active.dialled().filter(({ host, chosen }) => chosen?.member != null && !this.keeps(host))
     return this.limits.peersMax - this.#inbound.size - this.scheduler.outboundCount - meshLinks.length
   }
 
@@ -280,8 +280,7 @@ export class Dial<Connection = unknown> {
   }
 
   #memberDialled({ host, uri, connection }: Extract<DialInput<Connection>, { type: 'memberDialled' }>): void {
-    const link = this.createLink(uri, null, null, host)
-    this.request({ type: 'open', link, connection })
+    this.request({ type: 'open', link: this.createLink(uri, null, null, host), connection })
   }
 
   #memberNeeded(host: string, uris: readonly string[], now: number): void {
@@ -397,6 +396,7 @@ export class Dial<Connection = unknown> {
       if (target === undefined) this.#reportDisconnected(host, error)
       else this.#reported.set(host, null)
     }
+    this.#active.update(pair)
     if (pair.links.size > 0) return
     this.pairs.delete(host)
     if (target?.canDial === true && target.dialAt <= now) this.scheduler.backOff(target, error, now)

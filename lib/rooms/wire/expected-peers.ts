@@ -10,7 +10,6 @@
  * News of one peer visits no other peer, unless it changes which of these rules apply.
  */
 import { LazyMap } from '../../base/lazy.js'
-import type { Session } from '../../protocol/sync/session.js'
 import type { LoadedStore } from '../loaded-store.js'
 import type { Contact, Standing } from './contact.js'
 
@@ -29,7 +28,8 @@ type Lost = 'none' | 'dialled' | 'all'
 /** Several peers can have one label, for example before their hello. */
 type ByLabel = LazyMap<string, Set<Contact>>
 
-const contactOf = /* @__PURE__ */ new WeakMap<Session, Contact>()
+/** The peer of each session that a room's core has. */
+const contactOf = /* @__PURE__ */ new WeakMap<object, Contact>()
 
 export class ExpectedPeers {
   readonly #known = new Map<Contact, Known>()
@@ -52,7 +52,7 @@ export class ExpectedPeers {
 
   /** Returns the peers that an event of the core about a host may concern. */
   contactsOf(host: string): Contact[] {
-    const ofSessions = this.store.core.replica.sessions.with(host).flatMap((session) => contactOf.get(session) ?? [])
+    const ofSessions = this.store.sessionsWith(host).flatMap((session) => contactOf.get(session) ?? [])
     return [...ofSessions, ...this.#expected.get(host) ?? []]
   }
 

@@ -6,10 +6,13 @@ import test, { type Test } from 'tape'
 import type { Store } from '../../../index.js'
 import { createNode } from '../../../lib/entries/node.js'
 import { MemberLink } from '../../../lib/host/members/member-link.js'
+import { OpenLinks } from '../../../lib/node/links/open-links.js'
+import { Pair } from '../../../lib/protocol/dial/duplicate-links.js'
 import { Heartbeat } from '../../../lib/protocol/sync/heartbeat.js'
 import { Session } from '../../../lib/protocol/sync/session.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { Contact } from '../../../lib/rooms/wire/contact.js'
+import { Fleet, uriOf } from '../../node/mesh/fleet.js'
 import { World, type Host } from '../../rooms/world.js'
 import { slow } from '../../support/slow.js'
 import { join, storeAt } from '../../support/stores.js'
@@ -138,3 +141,23 @@ for (const [whom, allow] of [['come and go', true], ['refuse the room, and go', 
     })
   })
 }
+
+test('does four times the work in a node when four times the nodes dial it and close', slow, async (t) => {
+  const counted = countReads(t, [Pair])
+  const hasHost = Object.getOwnPropertyDescriptor(OpenLinks.prototype, 'hasHost') as TypedPropertyDescriptor<OpenLinks['hasHost']>
+  t.teardown(() => void Object.defineProperty(OpenLinks.prototype, 'hasHost', hasHost))
+  OpenLinks.prototype.hasHost = function(host) {
+    counted.reads += this.byHost().size
+    return hasHost.value?.call(this, host) === true
+  }
+  await isLinear(t, 15, async (count) => {
+    const fleet = new Fleet(1, {})
+    fleet.start('hub')
+    counted.reads = 0
+    const peers = Array.from({ length: count }, (_, i) => fleet.start(`peer ${i}`, { connect: uriOf(1) }))
+    await fleet.run(1_000)
+    for (const peer of peers) void peer.close()
+    await fleet.run(1_000)
+    return counted.reads
+  })
+})
