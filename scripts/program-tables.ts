@@ -4,7 +4,7 @@
 import type { Command } from 'commander'
 import { ServedNode } from '../program/host/endpoints.js'
 import { programOf } from '../program/program.js'
-import type { PubGroups } from '../program/groups/groups.js'
+import type { PubGroups } from '../program/groups/pub-groups.js'
 import type { InboundConnections } from '../program/groups/inbound.js'
 import { addMetrics } from '../program/groups/metrics.js'
 import { createNode } from '../lib/entries/node.js'

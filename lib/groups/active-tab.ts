@@ -14,7 +14,7 @@ import { GroupMoves } from './pub/group-moves.js'
 import { PubLink } from './pub/pub-link.js'
 import { notAdmitted } from './pub/reupload.js'
 import { SentWrites } from './pub/sent-writes.js'
-import { ShortFetches } from './pub/short-fetches.js'
+import { SyncingGracePeriod } from './pub/syncing-grace-period.js'
 import type { OwnJournal } from './tabs/own-journal.js'
 import { SiblingJournals } from './tabs/sibling-journals.js'
 
@@ -26,7 +26,7 @@ export class ActiveTab {
   readonly pub: PubLink
   readonly sent: SentWrites
   readonly moves: GroupMoves
-  readonly #fetches: ShortFetches
+  readonly #gracePeriod: SyncingGracePeriod
   /** For each stream to the pub, the uploads of the rooms that replace others. */
   readonly #uploads = new WeakMap<RoomsPeer, Map<string, () => boolean>>()
 
@@ -36,7 +36,7 @@ export class ActiveTab {
     this.pub = new PubLink(context, own)
     this.sent = new SentWrites(context, own, this.pub, this.siblings)
     this.moves = new GroupMoves(context, this)
-    this.#fetches = new ShortFetches(context, own.journal)
+    this.#gracePeriod = new SyncingGracePeriod(context, own.journal)
     own.journal.rooms.on('change', context.reviewSoon).on('close', () => this.siblings.close())
   }
 
@@ -46,7 +46,7 @@ export class ActiveTab {
     this.pub.review()
     if (!isLocked) this.siblings.review()
     this.sent.review()
-    this.#fetches.review(this.pub.connection?.peer)
+    this.#gracePeriod.review(this.pub.connection?.peer)
     const uploaded = this.#followUploads()
     this.moves.review((room) => uploaded.has(room))
   }
@@ -67,7 +67,7 @@ export class ActiveTab {
       if (move !== null) return { state: 'syncing', error: moves.failureOf(group) ?? hindrance }
       if (pub.lacksAdmission(room)) return { state: 'waiting', error: answer?.refusal ?? notAdmitted(group) }
       if (pending !== null && isFull(pending)) return { state: 'full', error: fullError() }
-      const isFetching = isUnderWay(pending) && this.#fetches.covers(pub.connection.peer, room)
+      const isFetching = isUnderWay(pending) && this.#gracePeriod.covers(pub.connection.peer, room)
       const isCurrent = (isInSync || isFetching) && answer !== undefined && isCovered(room) && replaced.length === 0
       if (isCurrent && sent.isRecorded(group)) return { state: 'saved', error: null }
       return { state: 'syncing', error: hindrance ?? sent.failureOf(group) }

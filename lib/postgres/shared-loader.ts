@@ -14,7 +14,7 @@ import { PerRoomQueues } from '../rooms/loads/per-room-queues.js'
 import type { RoomOptions, RoomsOptions } from '../rooms/options.js'
 import { highestBytesMax, type Sharing } from '../rooms/storage/shared-storage.js'
 import { RoomComparisons } from './room-comparisons.js'
-import { LogJournal } from './log-journal.js'
+import { RoomLogJournal } from './room-log-journal.js'
 import type { LogContext } from './room-log.js'
 import { AdmissionTable } from './sql/admission-table.js'
 
@@ -24,7 +24,7 @@ export class SharedLoader implements RoomLoader, Sharing {
   readonly shared: Sharing = this
   readonly admissions: AdmissionTable
   /** The journals of the rooms whose first read has begun. */
-  readonly journals = new Map<string, LogJournal>()
+  readonly journals = new Map<string, RoomLogJournal>()
   readonly #work = new PerRoomQueues()
   readonly #clock: HostClock
   readonly #context: LogContext
@@ -60,7 +60,7 @@ export class SharedLoader implements RoomLoader, Sharing {
     return this.#work.run([name], async () => {
       // A load reads only followed identities, and a compaction drops the others in the end.
       if (options.signed?.hasGraph === true) throw unsupported('follow graph', "pass a list, or 'all', as follow")
-      const journal = new LogJournal(name, this.#context)
+      const journal = new RoomLogJournal(name, this.#context)
       const all = { ...coreOptionsOf(this.given, name, options), limits: limitsOf(options), journal }
       const store = await loadStore(this.createCore, all, { startState: undefined, clock: this.#clock })
       // A failed load rejects. The server at which the room filled up has raised that alarm.

@@ -6,7 +6,7 @@ import type { Kind } from '../protocol/kinds/kind.js'
 import type { Cell } from '../protocol/log/cells.js'
 import type { Name } from '../protocol/log/names.js'
 import type { Identity } from '../protocol/signed/identity.js'
-import { byIdentity, viewOf } from '../protocol/signed/single-identity-view.js'
+import { byIdentity, viewOf } from '../protocol/signed/identity-filter.js'
 import type { SignedNames } from '../protocol/signed/signed-names.js'
 import type { ValueReader } from './values-by-identity.js'
 

@@ -5,7 +5,7 @@ import { readdirSync } from 'node:fs'
 import { realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { messageOf } from '../common/exit-codes.js'
-import { statsOrNull } from './file-stats.js'
+import { statsOrNull } from './file-identity.js'
 import { TextFile } from './text-file.js'
 
 /** The open files of a log. The caller must close them. */

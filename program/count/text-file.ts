@@ -5,7 +5,7 @@ import type { Stats } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { Failure } from '../common/exit-codes.js'
-import { statsOf } from './file-stats.js'
+import { statsOf } from './file-identity.js'
 import { formOf, textOf, type Form } from './unpack.js'
 
 const chunkBytes = 262_144

@@ -16,7 +16,7 @@ import type { Connection } from '../../lib/transport/connection.js'
 import type { Listener } from '../../lib/transport/transport.js'
 import { turnAway } from '../../lib/transport/refuse-connection.js'
 import { Failure, messageOf } from '../common/exit-codes.js'
-import type { PubGroups } from './groups.js'
+import type { PubGroups } from './pub-groups.js'
 import type { PubLog } from './log.js'
 import type { TrustedProxies } from './trusted-proxies.js'
 

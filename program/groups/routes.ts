@@ -12,7 +12,7 @@ import { atPath, Refusal, type Answer, type Request, type Route } from '../http/
 import { Query } from '../http/query.js'
 import { assetRoute } from '../http/routes/assets.js'
 import { probeRoute } from '../http/routes/probes.js'
-import type { PubGroups } from './groups.js'
+import type { PubGroups } from './pub-groups.js'
 import type { InboundConnections } from './inbound.js'
 import { metricsRoute } from './metrics.js'
 import { shortNameChars, type Problems, type RoomRow, type RoomsAnswer, type RoomState } from './response-types.js'

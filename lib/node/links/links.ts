@@ -17,7 +17,7 @@ import { nameInUse } from '../../base/connection-failures.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
 import { turnAway } from '../../transport/refuse-connection.js'
-import { DialAttempts } from './dial-attempts.js'
+import { DialRunner } from './dial-runner.js'
 import { explainBye, mismatchOf, RepeatFilter, type Mismatch } from './link-refusals.js'
 import type { NodeMesh } from '../mesh/members.js'
 import type { Messenger } from '../packets/messenger.js'
@@ -34,7 +34,7 @@ export class Links {
   /** Null if the node keeps no member list. */
   mesh: NodeMesh | null = null
   readonly #queue = new ActionQueue<Action>((action) => this.#perform(action))
-  readonly #attempts: DialAttempts
+  readonly #dialRunner: DialRunner
   readonly #refusals = new RepeatFilter()
   /** Bounded, because hosts behind a DNS name may go away for good. */
   readonly #failures: BoundedMap<string, Error | null>
@@ -50,7 +50,7 @@ export class Links {
     this.#alarm = alarmOf(core.time, () => this.handle({ type: 'tick' }))
     this.dial = new Dial({ host: core.host, limits: core.limits, random, advertise })
     this.#failures = new BoundedMap(2 * core.limits.outboundMax)
-    this.#attempts = new DialAttempts(transports, this)
+    this.#dialRunner = new DialRunner(transports, this)
     this.open = new OpenLinks(core, this)
   }
 
@@ -153,9 +153,9 @@ export class Links {
     const { node, core } = this
     switch (action.type) {
       case 'dial':
-        return this.#attempts.start(action.attempt)
+        return this.#dialRunner.start(action.attempt)
       case 'abortDial':
-        return this.#attempts.abort(action.attempt)
+        return this.#dialRunner.abort(action.attempt)
       case 'open':
         return this.#openLink(action.link, action.connection)
       case 'refuse':

@@ -4,7 +4,7 @@
 import { misuse } from '../../base/errors.js'
 import type { CoreOptions } from '../../host/core/options.js'
 import type { Cautions } from '../../protocol/replica/replica-options.js'
-import { MemberNameRules } from './member-name-rules.js'
+import { UntrustedPubRules } from './untrusted-pub-rules.js'
 
 export { Anchors } from './anchors.js'
 
@@ -14,7 +14,7 @@ export const memberRules: Cautions = {
   movesCopiedWrites: false,
   sendsOwnLast: true,
   offersParts: false,
-  nameRules: (replica) => new MemberNameRules(replica)
+  nameRules: (replica) => new UntrustedPubRules(replica)
 }
 
 /** @throws GossipError `ERR_OPTION` for an option that rests on who a peer says it is. */

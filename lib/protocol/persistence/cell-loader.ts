@@ -14,7 +14,7 @@ import { SetArrivalOrder } from './set-arrival-order.js'
 /** Without an arrival, the fourth item may be the cell's place in a seal. */
 type StoredCell = [seq: Seq, expire: Expire, body: unknown, arrival?: unknown]
 
-/** An author gets patterns once it has so many cells. A pattern costs as much as a few keys. */
+/** An author gets parsers once it has so many cells. A parser costs as much as a few keys. */
 const patternCellsMin = 8
 
 /** A name without escapes, up to its closing quote. */
@@ -24,9 +24,9 @@ const plainText = /[^"\\\0-\x1f]+/y
  * Matches the keys of one author and kind that have no part, and no escape in the name. That takes
  * a fraction of the time of JSON.parse.
  */
-class KeyPattern {
-  /** The pattern that followed this one last time. Authors come in runs, or take turns. */
-  next: KeyPattern = this
+class CellKeyParser {
+  /** The parser that followed this one last time. Authors come in runs, or take turns. */
+  next: CellKeyParser = this
 
   /** `before` and `after` are the text around the name. */
   constructor(readonly author: Author, readonly kind: Kind, private readonly before: string, private readonly after: string) {}
@@ -49,9 +49,9 @@ const queuedMax = 64
 export class CellLoader {
   readonly order: SetArrivalOrder
   #queued: { author: Author; kind: Kind; text: string; value: string }[] = []
-  readonly #patterns = new Map<string, KeyPattern>()
-  /** The pattern of the last cell that had one. */
-  #last: KeyPattern | null = null
+  readonly #parsers = new Map<string, CellKeyParser>()
+  /** The parser of the last cell that had one. */
+  #last: CellKeyParser | null = null
 
   constructor(private readonly replica: Replica) {
     this.order = new SetArrivalOrder(replica.log)
@@ -59,11 +59,11 @@ export class CellLoader {
 
   /** Queues an entry if it is a cell of the expected author and kind. Returns whether it was. */
   loadExpected(key: string, value: string): boolean {
-    const pattern = this.#last?.next
-    const text = pattern?.nameIn(key) ?? null
-    if (pattern === undefined || text === null) return false
-    this.#last = pattern
-    if (this.#queued.push({ author: pattern.author, kind: pattern.kind, text, value }) === queuedMax) this.flush()
+    const parser = this.#last?.next
+    const text = parser?.nameIn(key) ?? null
+    if (parser === undefined || text === null) return false
+    this.#last = parser
+    if (this.#queued.push({ author: parser.author, kind: parser.kind, text, value }) === queuedMax) this.flush()
     return true
   }
 
@@ -98,13 +98,13 @@ export class CellLoader {
   /** Notes that a cell of this author and kind has followed the last one. */
   #expect(author: Author, kind: Kind): void {
     const id = `${author.number} ${kind.kind}`
-    let pattern = this.#patterns.get(id)
-    if (pattern === undefined) {
-      pattern = new KeyPattern(author, kind, `c[${JSON.stringify(kind.kind)},"`, `","",${JSON.stringify(author.id)}]`)
-      this.#patterns.set(id, pattern)
+    let parser = this.#parsers.get(id)
+    if (parser === undefined) {
+      parser = new CellKeyParser(author, kind, `c[${JSON.stringify(kind.kind)},"`, `","",${JSON.stringify(author.id)}]`)
+      this.#parsers.set(id, parser)
     }
-    if (this.#last !== null) this.#last.next = pattern
-    this.#last = pattern
+    if (this.#last !== null) this.#last.next = parser
+    this.#last = parser
   }
 
   #restore(author: Author, kind: Kind, text: string, part: string, value: string, textHash?: number): void {

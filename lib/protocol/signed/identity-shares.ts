@@ -19,7 +19,7 @@ import type { Replica } from '../replica/replica.js'
 import { ComparisonLimit, type Debt } from './comparison-limit.js'
 import { MemoryFootprints, isRemoval, type Footprint } from './memory-footprints.js'
 import { identityIn, type Identity } from './identity.js'
-import { cellsOfLives, viewOf } from './single-identity-view.js'
+import { cellsOfLives, viewOf } from './identity-filter.js'
 
 /** This host's writes stop at this part of a share. The rest is for devices that are offline. */
 export const writtenPart = 3 / 4

@@ -5,7 +5,7 @@ import { Anchors } from '../../../lib/private/anchors/anchors.js'
 import { AnchorComparison } from '../../../lib/private/anchors/comparison.js'
 import { RepairExchange } from '../../../lib/private/anchors/repair-exchange.js'
 import { LastWritesMark } from '../../../lib/private/anchors/last-writes-mark.js'
-import { MemberNameRules } from '../../../lib/private/anchors/member-name-rules.js'
+import { UntrustedPubRules } from '../../../lib/private/anchors/untrusted-pub-rules.js'
 import { OfflineWrites } from '../../../lib/private/anchors/offline-writes.js'
 import { RepairPlan } from '../../../lib/private/anchors/repair-plan.js'
 import { AnchorDelay } from '../../../lib/private/anchors/anchor-delay.js'
@@ -41,9 +41,9 @@ export const replace = replacerOf({
   'whether a number is taken': method(AuthorNumbers, (it) => it['isTaken']),
   "the options of a member's core": method(Group, (it) => it.adapt),
   'the encryption of a core': method(Group, (it) => it.attach),
-  'how far a clear believes the vector': method(MemberNameRules, (it) => it.completeUpto),
-  'the expiry of markers': method(MemberNameRules, (it) => it.markerExpiryOf),
-  'the last write that a user waits for': getter(MemberNameRules, (it) => it.lastWrite),
+  'how far a clear believes the vector': method(UntrustedPubRules, (it) => it.completeUpto),
+  'the expiry of markers': method(UntrustedPubRules, (it) => it.markerExpiryOf),
+  'the last write that a user waits for': getter(UntrustedPubRules, (it) => it.lastWrite),
   'the writing of an anchor': method(Anchors, (it) => it['write']),
   'the anchor at close': method(Anchors, (it) => it['close']),
   'whether a member is settled': getter(Anchors, (it) => it.isSettled),

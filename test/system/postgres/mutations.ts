@@ -3,7 +3,7 @@
  */
 import type { Work } from '../../../lib/base/slices.js'
 import { ChangeFeed } from '../../../lib/postgres/change-feed.js'
-import { LogJournal } from '../../../lib/postgres/log-journal.js'
+import { RoomLogJournal } from '../../../lib/postgres/room-log-journal.js'
 import { RoomLog } from '../../../lib/postgres/room-log.js'
 import { ObsoleteLines } from '../../../lib/postgres/rows/obsolete-lines.js'
 import { LineExpiries } from '../../../lib/postgres/rows/expiries.js'
@@ -20,8 +20,8 @@ import { method } from '../../sim/spot.js'
 import type { stories } from './stories/all.js'
 
 const replace = replacerOf({
-  'how a batch is written': method(LogJournal, (it) => it.rewrite),
-  'what a session reads first': method(LogJournal, (it) => it.refresh),
+  'how a batch is written': method(RoomLogJournal, (it) => it.rewrite),
+  'what a session reads first': method(RoomLogJournal, (it) => it.refresh),
   'what follows a failed append': method(RoomLog, (it) => it['doubt']),
   'what follows a lost cursor': method(RoomLog, (it) => it['forgetLog']),
   'what a compaction reads first': method(RoomLog, (it) => it['readForCompaction']),

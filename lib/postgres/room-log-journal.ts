@@ -16,7 +16,7 @@ import { continueAuthor, spareAuthorOf } from './author-reuse.js'
 const shrinkPauseMs = 10_000
 const shrinkPauseMsMax = 600_000
 
-export class LogJournal implements Journal {
+export class RoomLogJournal implements Journal {
   readonly durable = 'sync'
   readonly doubt = 'other servers write to this room too'
   readonly damaged = false

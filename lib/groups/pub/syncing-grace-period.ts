@@ -10,7 +10,7 @@ import type { HeldJournal } from '../tabs/held-journal.js'
 
 const fetchMsMax = 2_000
 
-export class ShortFetches {
+export class SyncingGracePeriod {
   #peer: RoomsPeer | undefined
   /** The rooms that were in sync with `#peer`, and not opened since. Each has the instant at which its fetch is long. */
   readonly #longAt = new Map<string, number>()

@@ -8,7 +8,7 @@ import { unreached, type Connection } from '../../transport/connection.js'
 import type { Links } from './links.js'
 import type { Transports } from './transports.js'
 
-export class DialAttempts {
+export class DialRunner {
   readonly #running = new Map<DialAttempt, AbortController>()
 
   constructor(

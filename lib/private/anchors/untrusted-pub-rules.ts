@@ -10,7 +10,7 @@ import { boxKind } from '../boxes.js'
 import { lastWriteOf, type Anchor } from './anchor.js'
 import { ContentSums } from './content-sums.js'
 
-export class MemberNameRules extends NameRules {
+export class UntrustedPubRules extends NameRules {
   /** They begin with the replica, so that they hear of the expiries that a journal restores. */
   readonly sums = new ContentSums(this.replica)
   /** For each author, the seq of its last anchor that matched this host's content. */
