@@ -8,13 +8,13 @@ import { warn } from './warn.js'
 type Process = Partial<Record<'on' | 'off', (event: string, listener: () => void) => unknown>>
 
 /** One entry for each pending call. All share one listener, because Node warns of more than ten. */
-const pending = /* @__PURE__ */ new Set<{ explain: () => string | string[] }>()
+const pending = /* @__PURE__ */ new Set<{ explain: () => string | null }>()
 
 /**
- * Warns with each result of `explain` if the process runs out of work. Returns a function that
- * cancels this. A host in virtual time has no work in the process, and so never warns.
+ * Warns with the result of `explain`, unless it is null, if the process runs out of work. Returns a
+ * function that cancels this. A host in virtual time has no work in the process, and so never warns.
  */
-export function warnBeforeExit(time: Time, explain: () => string | string[]): () => void {
+export function warnBeforeExit(time: Time, explain: () => string | null): () => void {
   const entry = { explain }
   if (time === realTime && pending.add(entry).size === 1) listen('on')
   return () => {
@@ -23,7 +23,7 @@ export function warnBeforeExit(time: Time, explain: () => string | string[]): ()
 }
 
 function warnOfAll(): void {
-  const texts = new Set([...pending].flatMap(({ explain }) => explain()))
+  const texts = new Set([...pending].flatMap(({ explain }) => explain() ?? []))
   pending.clear()
   listen('off')
   for (const text of texts) warn(`The process is exiting, although ${text}`)

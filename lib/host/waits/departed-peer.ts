@@ -16,7 +16,8 @@ import { failureText } from './last-failure.js'
 
 /** The hosts of this process for which the user has created streams, by author id. */
 const hostsHere = /* @__PURE__ */ new WeakValues<string, DepartedPeer>()
-let isWatchingExit = false
+
+const visitorAdvice = ' If that peer was only a visitor, pass `expected: false` to createStream.'
 
 export class DepartedPeer {
   /** The last peer that has gone without ever being expected. */
@@ -26,7 +27,10 @@ export class DepartedPeer {
   #left: string | null = null
   /** Whether the last peer runs in this process. No write would outlast the exit then anyway. */
   #isPeerHere = false
-  #isExitWatched = false
+  /** This host's key in `hostsHere`. */
+  #id = ''
+  #isWatching = false
+  #cancelWarning: (() => void) | null = null
 
   constructor(private readonly core: Core) {}
 
@@ -37,7 +41,8 @@ export class DepartedPeer {
 
   /** Call when the user creates a stream. */
   opened(): void {
-    hostsHere.obtain(this.core.replica.own.id, () => this)
+    this.#id = this.core.replica.own.id
+    hostsHere.obtain(this.#id, () => this)
   }
 
   /** Call when a session's peer has identified itself. */
@@ -58,28 +63,49 @@ export class DepartedPeer {
     if (!this.#isPeerHere && this.core.time === realTime) this.#watchExit()
   }
 
-  /** One entry serves all hosts, so that it keeps none of them in memory. */
-  #watchExit(): void {
-    this.#isExitWatched = true
-    if (isWatchingExit) return
-    isWatchingExit = true
-    warnBeforeExit(realTime, () => {
-      isWatchingExit = false
-      return hostsHere.values().flatMap((one) => one.#takeLossAtExit() ?? [])
-    })
-  }
-
-  /** Returns the end of a warning's sentence; null if nothing is lost, or if `close` or `settled` reports it. */
-  #takeLossAtExit(): string | null {
+  /** Returns the end of a warning's sentence; null if no write would be lost if the process exited now. */
+  lossAtExit(): string | null {
     const { core, core: { replica, replica: { sessions } } } = this
-    if (!this.#isExitWatched || core.isClosed || core.ackWaiter?.isWaiting === true) return null
-    this.#isExitWatched = false
+    // An open stream keeps the process alive.
+    if (core.isClosed || sessions.size > 0 || replica.writer?.failure === null) return null
     const failure = core.lastFailure.watch()()
     const [host = this.host] = sessions.absent.keys()
-    if ((host === null && !hasFoundNoServer(failure)) || replica.writer?.failure === null) return null
-    if (hasWrites(replica, [...sessions.absent.values(), sessions.bestGone, ...[...sessions].map(({ peer }) => peer)]))
-      return null
+    if ((host === null && !hasFoundNoServer(failure)) || hasWrites(replica, [sessions.bestGone])) return null
     return `the latest writes of "${core.host}" may be lost: ${peerText(host)} is not connected, and has not confirmed them.` +
-      `${failureText(failure)} Connect again, and await settled() before the process ends.`
+      `${failureText(failure)} Connect again, and await settled() before the process ends.${this.adviceOn(host)}`
   }
+
+  /** Returns a sentence to append to a warning about a peer that may have been a visitor. */
+  adviceOn(host: string | null): string {
+    return host !== null && host === this.#unexpected ? visitorAdvice : ''
+  }
+
+  /** A pending `settled` warns by itself. */
+  get isLossReported(): boolean {
+    return this.core.ackWaiter?.isWaiting === true
+  }
+
+  #watchExit(): void {
+    if (!this.#isWatching) {
+      this.#isWatching = true
+      this.core.attach({ change: () => this.#cancelWarning === null && this.#review(), close: () => this.#review() })
+    }
+    // By then the session's peer is absent, or no longer expected.
+    this.core.time.soon(() => this.#review())
+  }
+
+  #review(): void {
+    const loss = this.lossAtExit()
+    this.#cancelWarning?.()
+    this.#cancelWarning = loss === null ? null : warnOfLoss(this.#id, loss)
+  }
+}
+
+/** Keeps only the text, which is shown if the host has been garbage-collected before the exit. */
+function warnOfLoss(id: string, loss: string): () => void {
+  return warnBeforeExit(realTime, () => {
+    const host = hostsHere.get(id)
+    if (host === undefined) return loss
+    return host.isLossReported ? null : host.lossAtExit()
+  })
 }

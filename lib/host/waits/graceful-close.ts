@@ -16,10 +16,14 @@ import { ownWrites } from '../../protocol/sync/own-writes.js'
 import type { Peer } from '../../protocol/sync/peer.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Time } from '../../base/time.js'
+import type { DepartedPeer } from './departed-peer.js'
 import { failureText } from './last-failure.js'
 
 /** The share of `closeMs` that is reserved for the bye. */
 const byeShare = 1 / 4
+
+/** Nothing reports that an acknowledgement has left after its wait for the journal, so that is polled. */
+const pollMs = 10
 
 /** The last dials of a closing node. */
 export interface LastDials {
@@ -97,8 +101,11 @@ export class GracefulClose {
    * a peer without a name.
    */
   readonly #ends = new Map<string | null, Error | null>()
-  /** A peer that has gone and is not expected. It is reported only if the writes would be lost. */
-  #departed: string | null = null
+  /** Knows a peer that is not expected. That peer is reported only if the writes would be lost. */
+  #departed: DepartedPeer | null = null
+  /** The peers that have dropped a write as expired, although their vectors may cover it. */
+  readonly #dropping = new Set<Peer | null | undefined>()
+  #cancelPoll: (() => void) | null = null
   #cancel = (): void => {}
 
   constructor(
@@ -151,7 +158,7 @@ export class GracefulClose {
    * `hosts` that does not acknowledge all local writes is passed to `onDone`. `absent` has the last
    * known state of disconnected hosts.
    */
-  begin(hosts: Iterable<string>, absent: ReadonlyMap<string, Peer | null>, departed: string | null): void {
+  begin(hosts: Iterable<string>, absent: ReadonlyMap<string, Peer | null>, departed: DepartedPeer | null): void {
     const { replica, time } = this
     this.#departed = departed
     for (const host of hosts) this.peers.set(host, absent.get(host))
@@ -189,27 +196,43 @@ export class GracefulClose {
 
   /** Closes those of the `changed` sessions that may close, and finishes after the last one. */
   #closeSessions(changed: readonly Session[]): void {
-    const { waiting, peers } = this
+    const { waiting } = this
     if (waiting === null) return
     const canClose = (session: Session): boolean => this.#isOverdue || this.isDone(session)
     if (this.#isHandedOver !== null && !(this.#isHandedOver() && [...waiting].every(canClose))) return
     for (const session of this.#isHandedOver === null ? changed : [...waiting]) {
-      if (!canClose(session) || !waiting.delete(session)) continue
-      const { peer } = session
-      if (peer !== null && session.canConfirm && !this.#holds(peers.get(peer.host))) peers.set(peer.host, peer)
-      if (session.obstacles.current === 'unfollowed' && !this.#holds(peer)) this.#unfollowing.add(session.name)
-      session.close('close', this.leave)
+      if (canClose(session) && waiting.delete(session)) this.#close(session)
+      else if (session.state === 'open' && session.sender.owesAck) this.#pollLater()
     }
     if (waiting.size === 0 && (this.#isOverdue || this.#dials?.isUnderWay() !== true)) this.#finish()
+  }
+
+  #pollLater(): void {
+    this.#cancelPoll ??= this.time.after(pollMs, () => {
+      this.#cancelPoll = null
+      this.#closeSessions([...this.waiting ?? []])
+    })
+  }
+
+  #close(session: Session): void {
+    const { peers, replica: { log, own } } = this
+    const { peer, obstacles: { current } } = session
+    if (current === 'expired' && !holds(session, lastWrites(log.livesOf(own.host), this.#matters), this.#matters))
+      this.#dropping.add(peer)
+    if (peer !== null && session.canConfirm && !this.#holds(peers.get(peer.host))) peers.set(peer.host, peer)
+    if (current === 'unfollowed' && !this.#holds(peer)) this.#unfollowing.add(session.name)
+    session.close('close', this.leave)
   }
 
   #finish(): void {
     const { peers } = this
     this.waiting = null
     this.#cancel()
+    this.#cancelPoll?.()
     const missing = [...peers].filter(([, peer]) => !this.#holds(peer)).map(([host]) => host)
     const isLost = this.#isLost()
-    if (isLost && peers.size === 0 && this.#departed !== null) missing.push(this.#departed)
+    const departed = this.#departed?.host ?? null
+    if (isLost && peers.size === 0 && departed !== null) missing.push(departed)
     if (isLost) this.#reportLoss(missing)
     this.#dials?.stop()
     this.onDone(missing.length < peers.size ? missing : [...new Set([...missing, ...this.#unfollowing])])
@@ -218,7 +241,8 @@ export class GracefulClose {
   /** Whether neither the journal nor a peer has the local writes. */
   #isLost(): boolean {
     const { writer, sessions: { bestGone } } = this.replica
-    return writer?.failure !== null && !hasWrites(this.replica, [...this.peers.values(), bestGone], this.#matters)
+    const holders = [...this.peers.values(), bestGone].filter((peer) => !this.#dropping.has(peer))
+    return writer?.failure !== null && !hasWrites(this.replica, holders, this.#matters)
   }
 
   /** Says nothing if the local writes were meant for no peer. */
@@ -233,7 +257,7 @@ export class GracefulClose {
           this.#causeOf(host)
         } ` +
           'To keep such writes, use a journal, or close only after a peer has confirmed them in settled(). ' +
-          'To handle the loss yourself, listen for the event undelivered.'
+          `To handle the loss yourself, listen for the event undelivered.${this.#departed?.adviceOn(host) ?? ''}`
       )
     }
     // The program may still close the other ends in this turn.
@@ -244,6 +268,7 @@ export class GracefulClose {
   #causeOf(host: string | null): string {
     const error = this.#ends.get(host) ?? this.#dials?.failureOf(host ?? '')
     if (error != null) return `The reason: ${reasonIn(explained(error))}`
+    if (this.#dropping.has(this.peers.get(host ?? ''))) return 'The peer drops writes as expired, so check the clocks.'
     if (this.#isOverdue) return `close() waits only ${this.replica.limits.closeMs} ms (limits.closeMs).`
     if (this.#ends.has(host)) return 'The peer has left, or has refused them.'
     return `The peer is not connected.${failureText(this.lastFailure())}`
@@ -254,17 +279,18 @@ export class GracefulClose {
    * acknowledgement of what the peer has sent, or the peer would take its own writes for lost.
    *
    * Less is enough once the peer has answered the request for an acknowledgement. The peer then
-   * only needs this host's own writes. If it refuses changes, or may not read all, waiting is
-   * useless.
+   * only needs this host's own writes. If it refuses or drops changes, or may not read all,
+   * waiting is useless.
    */
-  private isDone({ peer, sends, withholds, refusedByPeer, state, options, sender, isAckAnswered }: Session): boolean {
+  private isDone({ peer, sends, withholds, refusedByPeer, state, options, sender, obstacles, isAckAnswered }: Session): boolean {
     if (state !== 'open') return true
     if (peer === null) return this.#holds(peer) || !options.send
     if (sender.owesAck && !isAckAnswered) return false
-    return !sends || peer.holdsAll || (isAckAnswered && (withholds || refusedByPeer.size > 0 || this.#holds(peer)))
+    const isHindered = withholds || refusedByPeer.size > 0 || obstacles.current === 'expired'
+    return !sends || peer.holdsAll || (isAckAnswered && (isHindered || this.#holds(peer)))
   }
 
   #holds(peer: Peer | null | undefined): boolean {
-    return ownWrites(this.replica).areHeldBy({ peer })
+    return !this.#dropping.has(peer) && ownWrites(this.replica).areHeldBy({ peer })
   }
 }

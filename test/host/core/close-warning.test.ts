@@ -7,7 +7,7 @@ import { createBus, createFlood, createGossip, link, type Store } from '../../..
 import { Client } from '../../../lib/client/page/client.js'
 import { openLevel } from '../../../lib/entries/level.js'
 import { Clock } from '../../support/clock.js'
-import { FakePeer, storeAt } from '../../support/stores.js'
+import { FakePeer, join, storeAt } from '../../support/stores.js'
 import { warningsIn } from '../../support/warnings.js'
 
 /** Connects a peer that greets, and then confirms nothing. */
@@ -70,7 +70,7 @@ const losses: Record<string, [prepare: (store: Store) => () => void, cause: RegE
     store.ready().catch(() => {})
     for (const name of ['old', 'server']) new FakePeer(store.createStream()).hello(name).stop()
     return () => {}
-  }, /"server".*not connected/],
+  }, /"server".*not connected.*expected: false/],
   'a proxy has hung up on a stream with an id': [(store) => {
     new FakePeer(store.createStream('server')).stop()
     return () => {}
@@ -114,15 +114,21 @@ test('does not warn when two linked stores close together before the acknowledge
   t.deepEqual([beta.counter('calls').value, warnings], [1, []])
 })
 
-for (const hasJournal of [false, true]) {
-  test(`acknowledges what has just arrived when it closes ${hasJournal ? 'with' : 'without'} a journal`, async (t) => {
+for (
+  const [how, hasJournal, send] of [
+    ['without a journal', false, true],
+    ['with a journal', true, true],
+    ['one-way', true, false]
+  ] as const
+) {
+  test(`acknowledges what has just arrived when it closes ${how}`, async (t) => {
     const [clock, warnings] = [new Clock(), warningsIn(t)]
     const journal = hasJournal ? await openLevel(new MemoryLevel()) : undefined
     const [client, server] = [storeAt(clock, 'client'), storeAt(clock, 'server', { journal })]
     const run = async (): Promise<void> => {
-      for (let i = 0; i < 10; i += 1) await new Promise(setImmediate).then(() => clock.run(1))
+      for (let i = 0; i < 10; i += 1) await new Promise(setImmediate).then(() => clock.run(5))
     }
-    link(client, server)
+    join(client.createStream('server'), server.createStream({ send }))
     await run()
     server.on('change', () => void server.close())
     client.counter('calls').increment()
@@ -130,6 +136,18 @@ for (const hasJournal of [false, true]) {
     t.deepEqual(client.peers().map(({ connected }) => connected), [false], 'the server does not wait for closeMs')
     await close(clock, client)
     t.deepEqual([server.counter('calls').value, warnings], [1, []])
+  })
+}
+
+for (const hasLaterWrite of [false, true]) {
+  test(`warns of the clocks when its peer has dropped ${hasLaterWrite ? 'an earlier' : 'the last'} write as expired`, async (t) => {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const store = storeAt(clock, 'client')
+    link(store, storeAt(clock, 'server', { now: () => clock.date() + 86_400_000 }))
+    store.counter('offer').increment(1, { expire: clock.date() + 60_000 })
+    if (hasLaterWrite) store.counter('calls').increment()
+    await close(clock, store)
+    t.match(warnings.join(), /"server".*may be lost.*check the clocks/)
   })
 }
 

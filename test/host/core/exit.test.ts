@@ -18,7 +18,7 @@ function run(code: string): { status: number | null; stderr: string } {
     const job = createStore({ host: 'job' })
     job.counter('calls').increment()
     ${code}`
-  return spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module'], {
+  return spawnSync(process.execPath, ['--expose-gc', '--import', 'tsx', '--input-type=module'], {
     input: program,
     encoding: 'utf8',
     timeout: deadlineMs
@@ -45,9 +45,19 @@ test('warns of undelivered writes when the process runs out of work without sett
     new FakePeer(job.createStream()).hello('server').stop()
     const named = createStore({ host: 'named' })
     new FakePeer(named.createStream('link')).hello('server').stop(new Error('the cable was pulled'))
-    named.counter('calls').increment()`)
+    named.counter('calls').increment()
+    const turn = () => new Promise((resolve) => setTimeout(resolve, 1))
+    const dropped = await (async () => {
+      const store = createStore({ host: 'dropped' })
+      new FakePeer(store.createStream()).hello('server').stop()
+      await turn()
+      store.counter('calls').increment()
+      return new WeakRef(store)
+    })()
+    while (await turn().then(gc).then(() => dropped.deref() !== undefined));`)
   t.equal(status, 0)
   t.match(stderr, /exiting.*"job" may be lost.*"server".*settled\(\)/)
+  t.match(stderr, /exiting.*"dropped" may be lost/, 'also of a store that was garbage-collected')
   t.match(stderr, /exiting.*"named" may be lost.*"server".*the cable was pulled/)
   t.end()
 })
