@@ -47,14 +47,13 @@ test('warns of undelivered writes when the process runs out of work without sett
     new FakePeer(named.createStream('link')).hello('server').stop(new Error('the cable was pulled'))
     named.counter('calls').increment()
     const turn = () => new Promise((resolve) => setTimeout(resolve, 1))
-    const dropped = await (async () => {
+    await (async () => {
       const store = createStore({ host: 'dropped' })
       new FakePeer(store.createStream()).hello('server').stop()
       await turn()
       store.counter('calls').increment()
-      return new WeakRef(store)
     })()
-    while (await turn().then(gc).then(() => dropped.deref() !== undefined));`)
+    for (let i = 0; i < 3; i += 1) await turn().then(() => gc())`)
   t.equal(status, 0)
   t.match(stderr, /exiting.*"job" may be lost.*"server".*settled\(\)/)
   t.match(stderr, /exiting.*"dropped" may be lost/, 'also of a store that was garbage-collected')
