@@ -203,7 +203,8 @@ class History {
       if (how === 'empty') shelf.putBack(new Map(), false)
       if (how === 'seals') shelf.lose((key) => key[0] === 'z' && chance.odds(0.3))
     })
-    ok(how !== 'clean' || (contentOf(machine.host, '@') === before && machine.host.now() === at), 'the journal has all cells')
+    const isSame = (): boolean => withoutJustExpired(contentOf(machine.host, '@'), at) === withoutJustExpired(before, at)
+    ok(how !== 'clean' || (isSame() && machine.host.now() === at), 'the journal has all cells')
     this.started(player)
     this.clock.run(10)
   }
@@ -289,4 +290,13 @@ class History {
     const isWhole = isAlone && !this.crashed.has(id) && !this.witness.forked.has(id)
     ok(!isWhole || totals.get(id) === this.totals.get(id), 'loses no count')
   }
+}
+
+/** Leaves out the cells that expired during the 50 ms of `Machine.backup`, because the journal may still lack their removal. */
+function withoutJustExpired(content: string, now: number): string {
+  const hasJustExpired = (cell: string): boolean => {
+    const [, , , , , expire] = JSON.parse(cell) as unknown[]
+    return typeof expire === 'number' && expire <= now && expire > now - 50
+  }
+  return content.split('\n').filter((cell) => cell !== '' && !hasJustExpired(cell)).join('\n')
 }
