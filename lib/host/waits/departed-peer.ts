@@ -34,7 +34,7 @@ export class DepartedPeer {
 
   constructor(private readonly core: Core) {}
 
-  /** The peer that should get the local writes, although it is not expected; null if there is none. */
+  /** The name of the departed peer for which the local writes were meant; null if there is none. */
   get host(): string | null {
     return this.#left ?? (this.#isOneOfMany && this.core.readiness === null ? null : this.#unexpected)
   }
@@ -80,7 +80,7 @@ export class DepartedPeer {
     return host !== null && host === this.#unexpected ? visitorAdvice : ''
   }
 
-  /** A pending `settled` warns by itself. */
+  /** Whether a call of `settled` is pending. That call prints its own warning at the exit. */
   get isLossReported(): boolean {
     return this.core.ackWaiter?.isWaiting === true
   }
