@@ -89,7 +89,7 @@ for (const [when, play] of Object.entries(scenes)) {
         await done
         return counted.reads
       }
-      const ratio = await workOf(120) / await workOf(30)
+      const ratio = await workOf(200) / await workOf(50)
       t.ok(
         ratio > 3 && ratio < 4.5,
         `${ratio.toFixed(1)} times, ${hasMembers ? 'with' : 'without'} a member list, expected: ${expected}`
