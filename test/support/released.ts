@@ -30,7 +30,8 @@ const commits = {
   '0.7.0': '7fb06f42',
   '0.8.0': 'a608ae61',
   '0.9.0': '88b4aba4',
-  '0.10.0': '1008c8bd'
+  '0.10.0': '1008c8bd',
+  '0.11.0': '4f781b68'
 }
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
