@@ -138,6 +138,11 @@ export class GracefulClose {
     this.#dials = dials
   }
 
+  /** Aborts the last dials. */
+  stopDials(): void {
+    this.#dials?.stop()
+  }
+
   /** Whether a last dial may still `add` its session. */
   get canAdd(): boolean {
     return this.#dials !== null && this.waiting !== null

@@ -207,6 +207,7 @@ export class NodeRunner {
     const { replica } = node.core
     const closing = node.close()
     // The other tab must not wait for the peers, and sends what they lack.
+    if (!this.#isClosed) node.core.gracefulClose?.stopDials()
     for (const session of this.#isClosed ? [] : [...replica.sessions]) session.end(null)
     const fault = await closing.then(() => null, (cause: GossipError) => cause)
     this.#hasStored ||= fault === null
