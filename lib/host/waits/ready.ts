@@ -38,10 +38,7 @@ export class Readiness {
 
   /** `checkOpen` throws once the caller's store is closed. */
   async wait(timeoutMs: number | undefined, checkOpen: () => void): Promise<void> {
-    const { coherence, replica: { sessions } } = this.core
-    const connecting = coherence.connecting?.()
-    doubtOlderStreams(sessions)
-    if (connecting !== undefined) raiseDoubt(connecting, [...sessions].filter(({ options }) => options.isLocal !== true))
+    doubtOlderStreams(this.core.replica.sessions)
     await this.#waits.until(new ReadyWait(this.core, checkOpen), timeoutMs)
   }
 
@@ -69,10 +66,14 @@ export class Readiness {
 
 /** One call of `ready`. */
 export class ReadyWait implements PeerWait<true> {
+  /** The streams of condition 2 that have caught up. They lack again if this host begins to follow somebody. */
+  readonly #done = new WeakSet<Session>()
   /** The streams of condition 2 that are still lacking. */
   readonly #streams = new Set<Session>()
   /** The expected hosts whose stream has ended before it had brought their changes. */
   readonly #hosts = new Set<string>()
+  /** The streams of condition 2 that had not greeted at the call. Once one has, the room expects its peer. */
+  readonly #connecting: Set<object>
   #hasMetPeer = false
   /** Set once a lacking stream has ended without a successor. */
   #rejection: Error | null = null
@@ -81,6 +82,7 @@ export class ReadyWait implements PeerWait<true> {
   constructor(private readonly core: Core, private readonly checkOpen: () => void) {
     const { sessions } = core.replica
     this.#lastFailure = core.lastFailure.watch()
+    this.#connecting = new Set(core.coherence.connecting?.())
     for (const session of sessions) if (session.options.isAwaited === true) this.#streams.add(session)
     for (const host of core.coherence.hosts(sessions)) this.update(host)
   }
@@ -89,11 +91,12 @@ export class ReadyWait implements PeerWait<true> {
   update(host: string): void {
     const open = this.core.replica.sessions.with(host)
     const now = this.core.time.now()
+    for (const one of open) if (this.#done.has(one) && one.signed?.follows.hasNews === true) this.#streams.add(one)
     // After a pause of this process, no session has noticed a silence yet.
     for (const proof of open.filter((one) => one.options.isLocal !== true && isCaughtUp(one) && now < one.heartbeat.silentAt)) {
       this.#hasMetPeer = true
       if (proof.receives) this.#hosts.delete(host)
-      for (const session of open) if (canStandFor(proof, session)) this.#streams.delete(session)
+      for (const session of open) if (canStandFor(proof, session) && this.#streams.delete(session)) this.#done.add(session)
     }
     if (!this.core.expects(host)) this.#hosts.delete(host)
   }
@@ -125,6 +128,7 @@ export class ReadyWait implements PeerWait<true> {
   check(): boolean {
     this.checkOpen()
     if (this.#rejection !== null) throw this.#rejection
+    if (this.#connecting.size > 0 && this.core.coherence.connecting?.().some((one) => this.#connecting.has(one))) return false
     return this.#hasMetPeer && this.#streams.size + this.#hosts.size === 0 && this.core.isInSync
   }
 

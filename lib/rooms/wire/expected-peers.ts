@@ -47,7 +47,7 @@ export class ExpectedPeers {
   isBlank = true
 
   constructor(private readonly name: string, readonly store: LoadedStore) {
-    store.core.coherence.connecting = () => [...this.#known.keys()].filter(isConnecting).at(-1)
+    store.core.coherence.connecting = () => [...this.#known.keys()].filter(isConnecting)
   }
 
   /** Returns the peers that an event of the core about a host may concern. */
@@ -71,6 +71,7 @@ export class ExpectedPeers {
     const wasExpected = new Map<string, boolean>()
     for (const contact of hasSameRules ? due : this.#known.keys()) this.#relabel(contact, wasExpected)
     this.#tellCore(wasExpected)
+    this.store.core.readiness?.review()
   }
 
   /** An awaited peer or the user's `expect` replaces the lost peers. So does a visitor, unless they are dialled. */
