@@ -8,22 +8,25 @@ import { warn } from './warn.js'
 type Process = Partial<Record<'on' | 'off', (event: string, listener: () => void) => unknown>>
 
 /** One entry for each pending call. All share one listener, because Node warns of more than ten. */
-const pending = /* @__PURE__ */ new Set<{ explain: () => string | null }>()
+const pending = /* @__PURE__ */ new Set<{ explain: { deref(): (() => string | null) | undefined }; text: string }>()
 
 /**
  * Warns with the result of `explain`, unless it is null, if the process runs out of work. Returns a
  * function that cancels this. A host in virtual time has no work in the process, and so never warns.
+ *
+ * Only that function holds `explain`, so a dropped host can be collected. The warning is then `text`.
  */
-export function warnBeforeExit(time: Time, explain: () => string | null): () => void {
-  const entry = { explain }
+export function warnBeforeExit(time: Time, explain: () => string | null, text: string): () => void {
+  const entry = { explain: typeof WeakRef === 'function' ? new WeakRef(explain) : { deref: () => explain }, text }
   if (time === realTime && pending.add(entry).size === 1) listen('on')
-  return () => {
+  const cancel = (): void => {
     if (pending.delete(entry) && pending.size === 0) listen('off')
   }
+  return Object.assign(cancel, { explain })
 }
 
 function warnOfAll(): void {
-  const texts = new Set([...pending].flatMap(({ explain }) => explain() ?? []))
+  const texts = new Set([...pending].flatMap(({ explain, text }) => (explain.deref() ?? (() => text))() ?? []))
   pending.clear()
   listen('off')
   for (const text of texts) warn(`The process is exiting, although ${text}`)

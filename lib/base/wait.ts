@@ -23,6 +23,9 @@ export type WaitOptions<Result> = {
 
 type Wait = { check(): void; reject(reason: unknown): void }
 
+/** Explains a wait whose owner has been garbage-collected. */
+const droppedText = 'a call such as ready() or settled() is still waiting, and its host has no stream.'
+
 /** The pending waits of one owner. The owner calls `review` when a condition may have changed. */
 export class Waiters {
   readonly #waits = new Set<Wait>()
@@ -91,7 +94,7 @@ export class Waiters {
       wait.check()
       if (!this.#waits.has(wait)) return
       if (timeoutMs !== undefined) cancelTimeout = this.time.after(timeoutMs, () => run(onTimeout, true))
-      else if (explain !== undefined) cancelWarning = warnBeforeExit(this.time, explain)
+      else if (explain !== undefined) cancelWarning = warnBeforeExit(this.time, explain, droppedText)
       if (pollMs !== undefined) poll(pollMs)
     })
   }

@@ -21,7 +21,7 @@ export function observerOf(core: Core): GossipListener {
       const { host } = session.peer as { host: string }
       const { expected, id, host: named } = session.options
       core.lastFailure.connected(session)
-      core.streams.departedPeer.connected(session)
+      core.streams.lostWrites.connected(session)
       core.readiness?.connected(session)
       if (expected) core.expectByLabel(host, named === null ? id : null)
       else if (core.coherence.named.has(host)) core.expectPeer(host)
@@ -35,7 +35,7 @@ export function observerOf(core: Core): GossipListener {
     },
     disconnect: (session, error) => {
       const host = session.peer?.host
-      core.streams.departedPeer.ended(session)
+      core.streams.lostWrites.ended(session, error)
       if (host !== undefined) core.coherence.disconnected(host, session, core.replica.sessions)
       if (error !== null && session.options.isAwaited !== false) core.lastFailure.note(error, session.options.id)
       const { newest } = core.replica.sessions

@@ -2,12 +2,9 @@
  * Closes all sessions of a host. It sends each peer what it lacks, requests an acknowledgement, and
  * sends a bye after the answer or a timeout.
  *
- * At the end, it reports the hosts that have not acknowledged all local writes. If no other copy of
- * those writes exists, the user must hear of that, and of the cause.
+ * At the end, it reports the hosts that have not acknowledged all local writes, and whether those
+ * writes are lost. `LostWrites` tells the user.
  */
-import { withoutUserAndQuery } from '../../base/redact-address.js'
-import { reasonIn } from '../../base/errors.js'
-import { explained, isServerMissing } from '../../base/failure-warnings.js'
 import type { Change } from '../../protocol/log/change.js'
 import { isLasting } from '../../protocol/log/transient.js'
 import type { Replica } from '../../protocol/replica/replica.js'
@@ -16,14 +13,16 @@ import { ownWrites } from '../../protocol/sync/own-writes.js'
 import type { Peer } from '../../protocol/sync/peer.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Time } from '../../base/time.js'
-import type { DepartedPeer } from './departed-peer.js'
-import { failureText } from './last-failure.js'
+import { obstacleOf } from './why-waiting.js'
 
 /** The share of `closeMs` that is reserved for the bye. */
 const byeShare = 1 / 4
 
 /** Nothing reports that an acknowledgement has left after its wait for the journal, so that is polled. */
 const pollMs = 10
+
+/** Set if no other copy of the local writes exists. Says what is known about the cause, for one host. */
+export type Loss = (host: string) => { cause: string; error: Error | null | undefined }
 
 /** The last dials of a closing node. */
 export interface LastDials {
@@ -52,25 +51,6 @@ export function hasWrites({ log, own }: Replica, peers: Iterable<Peer | null | u
   return [null, ...peers].some((peer) => holds({ peer }, writes))
 }
 
-/** Whether a stream has failed in a way that shows that this host has dialled it. */
-export function hasFoundNoServer(error: Error | null | undefined): boolean {
-  return isServerMissing(error) || isServerMissing(error?.cause)
-}
-
-/** Names a peer in a warning. Null stands for a peer that has not said its name. */
-export function peerText(host: string | null): string {
-  return host === null ? 'its peer' : `peer "${withoutUserAndQuery(host)}"`
-}
-
-/** The hosts of this process that have begun to close in the current turn; null if none has. */
-let closingNow: Set<string> | null = null
-
-/** Returns the hosts that close in the same turn as `host`. Those that follow it are added later. */
-function closingWith(host: string): ReadonlySet<string> {
-  if (closingNow === null) void Promise.resolve().then(() => (closingNow = null))
-  return (closingNow ??= new Set()).add(host)
-}
-
 /**
  * The rules that its methods keep together:
  *
@@ -80,8 +60,6 @@ function closingWith(host: string): ReadonlySet<string> {
  * 4. A host with several sessions has the writes if one of those sessions has shown that.
  */
 export class GracefulClose {
-  /** A program that closes both ends in one go expects neither to take more writes. */
-  readonly #closingWith = closingWith(this.replica.own.host)
   #dials: LastDials | null = null
   #isOverdue = false
   /** Whether the loss of a write deserves a warning. */
@@ -94,15 +72,8 @@ export class GracefulClose {
    * unknown.
    */
   private readonly peers = new Map<string, Peer | null | undefined>()
-  /** The peers that do not follow this host. They are reported if the writes reached no host. */
-  readonly #unfollowing = new Set<string>()
-  /**
-   * The peers whose sessions have ended during the close, each with its error. The key is null for
-   * a peer without a name.
-   */
-  readonly #ends = new Map<string | null, Error | null>()
-  /** Knows a peer that is not expected. That peer is reported only if the writes would be lost. */
-  #departed: DepartedPeer | null = null
+  /** The peers that want no writes of this host, each with the cause. They are reported if the writes reached no host. */
+  readonly #unwilling = new Map<string, string>()
   /** The peers that have dropped a write as expired, although their vectors may cover it. */
   readonly #dropping = new Set<Peer | null | undefined>()
   #cancelPoll: (() => void) | null = null
@@ -112,11 +83,8 @@ export class GracefulClose {
     private readonly replica: Replica,
     private readonly time: Time,
     private readonly leave: boolean,
-    private readonly lastFailure: () => Error | undefined,
     /** Called once after the last session has closed, with the hosts that have not acknowledged all local writes. */
-    private readonly onDone: (missing: string[]) => void,
-    /** Called with the text of a warning if writes may be lost. */
-    private readonly onLoss: (text: string) => void
+    private readonly onDone: (missing: string[], loss: Loss | null) => void
   ) {}
 
   /**
@@ -163,9 +131,8 @@ export class GracefulClose {
    * `hosts` that does not acknowledge all local writes is passed to `onDone`. `absent` has the last
    * known state of disconnected hosts.
    */
-  begin(hosts: Iterable<string>, absent: ReadonlyMap<string, Peer | null>, departed: DepartedPeer | null): void {
+  begin(hosts: Iterable<string>, absent: ReadonlyMap<string, Peer | null>): void {
     const { replica, time } = this
-    this.#departed = departed
     for (const host of hosts) this.peers.set(host, absent.get(host))
     this.waiting = new Set(replica.sessions)
     this.#cancel = time.after(replica.limits.closeMs * (1 - byeShare), () => {
@@ -188,15 +155,6 @@ export class GracefulClose {
   review(session?: Session): void {
     const check = (): void => this.#closeSessions(session === undefined ? [] : [session])
     this.time.soon(() => (session?.sender.owesAck === true ? this.time.soon(check) : check()))
-  }
-
-  /**
-   * Notes why a session has ended. A stream that never greeted may be a stranger's, so it counts
-   * only if its peer was to be expected, or if it has found no server.
-   */
-  ended({ peer, peerName, options, canConfirm }: Session, error: Error | null): void {
-    const isWanted = peer !== null || options.expected || hasFoundNoServer(error)
-    if (isWanted && canConfirm) this.#ends.set(peerName, error)
   }
 
   /** Closes those of the `changed` sessions that may close, and finishes after the last one. */
@@ -225,7 +183,8 @@ export class GracefulClose {
     if (current === 'expired' && !holds(session, lastWrites(log.livesOf(own.host), this.#matters), this.#matters))
       this.#dropping.add(peer)
     if (peer !== null && session.canConfirm && !this.#holds(peers.get(peer.host))) peers.set(peer.host, peer)
-    if (current === 'unfollowed' && !this.#holds(peer)) this.#unfollowing.add(session.name)
+    const isUnwilling = current === 'unfollowed' || (current === 'receiveOff' && session.options.expected)
+    if (isUnwilling && !this.#holds(peer)) this.#unwilling.set(session.name, obstacleOf(session)?.problem ?? '')
     session.close('close', this.leave)
   }
 
@@ -235,12 +194,9 @@ export class GracefulClose {
     this.#cancel()
     this.#cancelPoll?.()
     const missing = [...peers].filter(([, peer]) => !this.#holds(peer)).map(([host]) => host)
-    const isLost = this.#isLost()
-    const departed = this.#departed?.host ?? null
-    if (isLost && peers.size === 0 && departed !== null) missing.push(departed)
-    if (isLost) this.#reportLoss(missing)
+    const hosts = missing.length < peers.size ? missing : [...new Set([...missing, ...this.#unwilling.keys()])]
+    this.onDone(hosts, this.#isLost() ? (host) => ({ cause: this.#causeOf(host), error: this.#dials?.failureOf(host) }) : null)
     this.#dials?.stop()
-    this.onDone(missing.length < peers.size ? missing : [...new Set([...missing, ...this.#unfollowing])])
   }
 
   /** Whether neither the journal nor a peer has the local writes. */
@@ -250,33 +206,10 @@ export class GracefulClose {
     return writer?.failure !== null && !hasWrites(this.replica, holders, this.#matters)
   }
 
-  /** Says nothing if the local writes were meant for no peer. */
-  #reportLoss(missing: string[]): void {
-    const { own } = this.replica
-    const meant = [...this.#ends.keys(), ...missing, ...hasFoundNoServer(this.lastFailure()) ? [null] : []]
-    const report = (): void => {
-      const host = meant.find((one) => one === null || !this.#closingWith.has(one))
-      if (host === undefined) return
-      this.onLoss(
-        `"${own.host}" has closed before ${peerText(host)} confirmed its latest writes, so they may be lost. ${
-          this.#causeOf(host)
-        } ` +
-          'To keep such writes, use a journal, or close only after a peer has confirmed them in settled(). ' +
-          `To handle the loss yourself, listen for the event undelivered.${this.#departed?.adviceOn(host) ?? ''}`
-      )
-    }
-    // The program may still close the other ends in this turn.
-    if (closingNow === this.#closingWith) void Promise.resolve().then(report)
-    else report()
-  }
-
-  #causeOf(host: string | null): string {
-    const error = this.#ends.get(host) ?? this.#dials?.failureOf(host ?? '')
-    if (error != null) return `The reason: ${reasonIn(explained(error))}`
-    if (this.#dropping.has(this.peers.get(host ?? ''))) return 'The peer drops writes as expired, so check the clocks.'
-    if (this.#isOverdue) return `close() waits only ${this.replica.limits.closeMs} ms (limits.closeMs).`
-    if (this.#ends.has(host)) return 'The peer has left, or has refused them.'
-    return `The peer is not connected.${failureText(this.lastFailure())}`
+  #causeOf(host: string): string {
+    if (this.#dropping.has(this.peers.get(host))) return 'The peer drops writes as expired, so check the clocks.'
+    const overdue = `close() waits only ${this.replica.limits.closeMs} ms (limits.closeMs).`
+    return this.#unwilling.get(host) ?? (this.#isOverdue ? overdue : 'The peer is not connected, or has refused them.')
   }
 
   /**

@@ -1,5 +1,5 @@
 /**
- * Holds the pending calls of `settled` or of `ready`, and warns if one without a timeout is stuck.
+ * Holds the pending calls of `settled`, of `ready` or of `read({ peers })`, and warns if one without a timeout is stuck.
  *
  * Each call keeps what it still lacks. An event about one peer updates that peer's entry, and visits
  * no other peer. The text that explains a wait visits all peers, so it is built only when it is due.
@@ -43,11 +43,12 @@ export class PeerWaits<Wait extends PeerWait<unknown>> {
     return this.#pending.has(wait)
   }
 
-  /** Resolves with the first result of `wait.check`. */
-  until<Result>(wait: Wait & PeerWait<Result>, timeoutMs: number | undefined): Promise<Result> {
+  /** Resolves with the first result of `wait.check`, which runs in each `review`, and every `pollMs`. */
+  until<Result>(wait: Wait & PeerWait<Result>, timeoutMs: number | undefined, pollMs?: number): Promise<Result> {
     this.#pending.set(wait, null)
     const result = this.#waiters.waitUntil<Result>(() => wait.check() as Result | false, {
       timeoutMs,
+      pollMs,
       onTimeout: () => {
         throw wait.timeoutError(timeoutMs as number)
       },

@@ -30,7 +30,7 @@ test('warns once, and names the peer and the remedy, when close gives up on unco
   await close(clock, store)
   await close(clock, store)
   t.equal(warnings.length, 1)
-  t.match(warnings.join(), /"server".*settled\(\).*undelivered/)
+  t.match(warnings.join(), /"server".*"other".*settled\(\).*undelivered/)
 })
 
 test('warns when close gives up on an expected peer that has not greeted yet', async (t) => {
@@ -62,10 +62,11 @@ const losses: Record<string, [prepare: (store: Store) => () => void, cause: RegE
     new FakePeer(store.createStream({ onEnd() {} })).stop(refused)
     return () => {}
   }, /not connected.*ECONNREFUSED/],
-  'its only peer has gone, although the stream had no id': [(store) => {
-    new FakePeer(store.createStream()).hello('server').say({ b: 'close' })
+  'it has called ready, and a proxy has hung up on a stream without an id': [(store) => {
+    store.ready().catch(() => {})
+    new FakePeer(store.createStream()).stop()
     return () => {}
-  }, /"server".*not connected/],
+  }, /its peer.*not connected/],
   'it has called ready, and its server has gone under two names': [(store) => {
     store.ready().catch(() => {})
     for (const name of ['old', 'server']) new FakePeer(store.createStream()).hello(name).stop()
@@ -73,6 +74,11 @@ const losses: Record<string, [prepare: (store: Store) => () => void, cause: RegE
   }, /"server".*not connected.*expected: false/],
   'a proxy has hung up on a stream with an id': [(store) => {
     new FakePeer(store.createStream('server')).stop()
+    return () => {}
+  }, /"server".*not connected/],
+  'a pair of one-way streams has ended': [(store) => {
+    const peers = [{ receive: false }, { send: false }].map((way) => new FakePeer(store.createStream({ host: 'server', ...way })))
+    for (const peer of peers.map((one) => one.hello('server'))) peer.stop()
     return () => {}
   }, /"server".*not connected/],
   'an expected peer has left': [(store) => {
@@ -98,6 +104,19 @@ for (const [when, [prepare, cause]] of Object.entries(losses)) {
     await new Promise(setImmediate)
     t.equal(warnings.length, 1)
     t.match(warnings.join(), cause)
+  })
+
+  test(`emits undelivered instead of that warning when ${when}`, async (t) => {
+    const [clock, warnings, hosts] = [new Clock(), warningsIn(t), [] as string[]]
+    const store = storeAt(clock, 'client').once('undelivered', (missing) => hosts.push(...missing))
+    const meanwhile = prepare(store)
+    clock.run(10)
+    store.counter('calls').increment()
+    void store.close()
+    meanwhile()
+    clock.run(2_000)
+    await new Promise(setImmediate)
+    t.deepEqual([hosts.length, warnings], [1, []])
   })
 }
 
@@ -151,9 +170,10 @@ for (const hasLaterWrite of [false, true]) {
   })
 }
 
-test('names its only peer in undelivered when that has gone, and the stream had no id', async (t) => {
+test('names a peer in undelivered that has gone after a call of ready, although its stream had no id', async (t) => {
   const [clock, warnings, hosts] = [new Clock(), warningsIn(t), [] as string[]]
   const store = storeAt(clock, 'client').on('undelivered', (missing) => hosts.push(...missing))
+  store.ready().catch(() => {})
   new FakePeer(store.createStream()).hello('server').stop()
   store.counter('calls').increment()
   await close(clock, store)
@@ -161,12 +181,17 @@ test('names its only peer in undelivered when that has gone, and the stream had 
 })
 
 const visits: Record<string, (store: Store) => void> = {
+  'one visitor has come and gone': (store) => new FakePeer(store.createStream()).hello().stop(),
   'several visitors have come and gone': (store) => {
     for (const name of ['ann', 'bob']) new FakePeer(store.createStream()).hello(name).stop()
   },
   'a visitor has gone that was not expected': (store) => new FakePeer(store.createStream({ expected: false })).hello().stop(),
   'a health check has hung up': (store) => new FakePeer(store.createStream()).stop(),
-  'a peer has gone that was to get nothing': (store) => new FakePeer(store.createStream({ send: false })).hello().stop()
+  'a peer has gone that was to get nothing': (store) => new FakePeer(store.createStream({ send: false })).hello().stop(),
+  'an expected peer has gone that was to get nothing': (store) =>
+    new FakePeer(store.createStream({ id: 'source', send: false })).hello().stop(),
+  'a dial that was to send nothing has found no server': (store) =>
+    new FakePeer(store.createStream({ send: false, onEnd() {} })).stop(refused)
 }
 
 for (const [when, visit] of Object.entries(visits)) {
@@ -178,6 +203,55 @@ for (const [when, visit] of Object.entries(visits)) {
     store.counter('calls').increment()
     await close(clock, store)
     t.deepEqual(warnings, [])
+  })
+}
+
+for (const [name, count] of [['private', 0], ['shared', 1]] as const) {
+  test(`warns ${count} times of a ${name} write after a filtered peer has gone`, async (t) => {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const store = storeAt(clock, 'client', { authorize: () => ({ read: (what) => what.name === 'shared' }) })
+    const cut = link(store, storeAt(clock, 'server'))
+    for (const one of ['private', 'shared']) store.counter(one).increment()
+    clock.run(1_000)
+    cut()
+    clock.run(10)
+    store.counter(name).increment()
+    await close(clock, store)
+    t.equal(warnings.length, count)
+  })
+}
+
+test('warns when an expected peer takes no writes', async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const store = storeAt(clock, 'client')
+  join(store.createStream('server'), storeAt(clock, 'server').createStream({ receive: false }))
+  store.counter('calls').increment()
+  await close(clock, store)
+  t.match(warnings.join(), /"server".*may be lost.*receive: false/)
+})
+
+for (
+  const [when, overlapMs, isBye, count] of [
+    ['is cut off after a long time beside another', 90_000, false, 1],
+    ['says goodbye after a long time beside another', 90_000, true, 0],
+    ['is cut off soon after its successor has come', 30_000, false, 0]
+  ] as const
+) {
+  test(`warns ${count} times of a shared id when a host ${when}`, async (t) => {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const store = storeAt(clock, 'primary')
+    const replicas = ['west', 'north', 'east'].map((host) => storeAt(clock, host))
+    const streams = replicas.map((replica) => replica.createStream())
+    for (const stream of streams) join(store.createStream('replica'), stream)
+    clock.run(overlapMs)
+    for (const i of [0, 1]) {
+      if (isBye) void replicas[i]?.close()
+      else streams[i]?.source(true, () => {})
+      clock.run(2_000)
+    }
+    await new Promise(setImmediate)
+    t.deepEqual([warnings.length, store.peers().map(({ host }) => host)], [count, ['east']])
+    if (count > 0) t.match(warnings.join(), /"west".*"replica".*its own id/)
   })
 }
 

@@ -3,6 +3,7 @@
  */
 import test, { type Test } from 'tape'
 import { Network } from '../../../lib/entries/sim.js'
+import { warningsIn } from '../../support/warnings.js'
 
 /** A host with two peers, the second of which no longer answers; and whether a promise is kept within so much virtual time. */
 function scene(t: Test): { network: Network; within: (ms: number, promise: Promise<unknown>) => Promise<unknown> } {
@@ -43,6 +44,15 @@ test('asks a peer again when it gets the newest change late, while another peer 
   const reading = calls.read({ peers: 1 })
   calls.increment()
   t.deepEqual(await within(300, reading), { coherent: true, value: 6, confirmed: ['b'] })
+})
+
+test('warns once if reads need more peers than are connected', async (t) => {
+  const [{ network }, warnings] = [scene(t), warningsIn(t)]
+  for (const name of ['calls', 'visits']) void network.host('a').store.counter(name).read({ peers: 3 })
+  network.run(25_000)
+  await new Promise(setImmediate)
+  t.equal(warnings.length, 1)
+  t.match(warnings.join(), /read\(\{ peers \}\) of "a" is still waiting/)
 })
 
 test('asks a peer that connects while a read waits', async (t) => {

@@ -42,14 +42,19 @@ test('warns once of each pending call, with the cause, when the process runs out
 
 test('warns of undelivered writes when the process runs out of work without settled or close', slow, (t) => {
   const { status, stderr } = run(`
+    job.ready().catch(() => {})
     new FakePeer(job.createStream()).hello('server').stop()
+    createStore({ host: 'alone', expect: ['server'] }).counter('calls').increment()
+    const heard = createStore({ host: 'heard', expect: ['hub'] }).on('undelivered', (hosts) => console.error('event', hosts))
+    heard.counter('calls').increment()
+    globalThis.kept = heard
     const named = createStore({ host: 'named' })
     new FakePeer(named.createStream('link')).hello('server').stop(new Error('the cable was pulled'))
     named.counter('calls').increment()
     const turn = () => new Promise((resolve) => setTimeout(resolve, 1))
     await (async () => {
       const store = createStore({ host: 'dropped' })
-      new FakePeer(store.createStream()).hello('server').stop()
+      new FakePeer(store.createStream('link')).hello('server').stop()
       await turn()
       store.counter('calls').increment()
     })()
@@ -57,21 +62,32 @@ test('warns of undelivered writes when the process runs out of work without sett
   t.equal(status, 0)
   t.match(stderr, /exiting.*"job" may be lost.*"server".*settled\(\)/)
   t.match(stderr, /exiting.*"dropped" may be lost/, 'also of a store that was garbage-collected')
+  t.match(stderr, /exiting.*"alone" may be lost.*"server"/, 'also if there never was a stream')
+  t.deepEqual([/event.*hub/.test(stderr), stderr.includes('"heard"')], [true, false], 'a listener replaces the warning')
   t.match(stderr, /exiting.*"named" may be lost.*"server".*the cable was pulled/)
   t.end()
 })
 
-test('says nothing at the exit when the peer has the writes, runs in this process, or was a visitor', slow, (t) => {
+test('has printed the warning of a lost write when close resolves', slow, (t) => {
+  const { stderr } = run(`
+    job.expect('server')
+    await job.close()
+    process.exit(0)`)
+  t.match(stderr, /"job" has closed before peer "server"/)
+  t.end()
+})
+
+test('says nothing at the exit when the peer has the writes, or was a visitor', slow, (t) => {
   const { status, stderr } = run(`
     const turn = () => new Promise((resolve) => setImmediate(resolve))
     const [reader, server, other] = ['reader', 'server', 'other'].map((host) => createStore({ host }))
     new FakePeer(reader.createStream()).hello('server').stop()
-    for (const name of ['ann', 'bob']) new FakePeer(server.createStream()).hello(name).stop()
+    new FakePeer(server.createStream()).hello('ann').stop()
     const cut = link(job, other)
-    await job.ready()
+    await job.settled()
     cut()
     await turn()
-    for (const store of [job, server]) store.counter('calls').increment()`)
+    server.counter('calls').increment()`)
   t.deepEqual([status, stderr], [0, ''])
   t.end()
 })

@@ -12,8 +12,7 @@ export async function close(host: Host, leave: boolean, hasWarned: () => boolean
   const writes = host.ownWrites.filter(({ endAt }) => endAt === Infinity)
   const awaited = [...expected.surely, ...openEnds.flatMap(({ peer }) => peer ?? [])]
   const reachable = openEnds.filter(({ isGood, line }) => isGood && line?.isFlawless === true)
-  const isClient = host.ends.length > 0 &&
-    host.ends.every(({ label, peer }) => label === 'none' && peer !== null && peer === host.ends[0]?.peer)
+  const isClient = host.hasCalledReady && host.ends.length > 0 && host.ends.every(({ label }) => label === 'none')
   await host.close(leave)
 
   const holders = host.ends.flatMap(({ far }) => (far !== null && far.lacking(writes) === undefined ? far : []))

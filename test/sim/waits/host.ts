@@ -24,6 +24,7 @@ export class Host extends Writer {
   readonly undelivered: string[] = []
   readonly calls: Calls
   protected readonly data: Data
+  hasCalledReady = false
   #isClosed = false
 
   constructor({ clock, chance }: World, history: Shared, readonly options: HostOptions) {

@@ -4,6 +4,7 @@
 import { printable } from '../../../lib/base/errors.js'
 import { GracefulClose } from '../../../lib/host/waits/graceful-close.js'
 import { LastFailure } from '../../../lib/host/waits/last-failure.js'
+import { LostWrites } from '../../../lib/host/waits/lost-writes.js'
 import { Readiness, ReadyWait } from '../../../lib/host/waits/ready.js'
 import { StreamLabels } from '../../../lib/host/core/stream-labels.js'
 import { Dial } from '../../../lib/protocol/dial/dial.js'
@@ -25,6 +26,7 @@ const replace = replacerOf({
   'whether a peer has dropped a write early': method(Obstacles, (it) => it.hasDroppedEarly),
   'when an overdue acknowledgement is asked for': method(AckRetry, (it) => it.look),
   'which hosts close reports': method(GracefulClose, (it) => it.begin),
+  'for which departed peer the writes were meant': method(LostWrites, (it) => it['meantFor']),
   'which hosts get a last dial': method(Dial, (it) => it.unlinked)
 })
 
@@ -121,17 +123,14 @@ export const mutations: readonly Mutation[] = [
     seed: 3,
     patches: [replace('which hosts close reports', (real) =>
       function(_, absent) {
-        real.call(this, [], absent, null)
+        real.call(this, [], absent)
       })]
   },
   {
     name: 'close says nothing of a server that is not expected any more',
     sort: 'stores',
     seed: 11,
-    patches: [replace('which hosts close reports', (real) =>
-      function(hosts, absent) {
-        real.call(this, hosts, absent, null)
-      })]
+    patches: [replace('for which departed peer the writes were meant', () => () => null)]
   },
   {
     name: 'settled believes the vector of a peer that has dropped a write as expired',

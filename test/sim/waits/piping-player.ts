@@ -63,6 +63,7 @@ export class PipingPlayer extends Player {
         return calls[action.type]?.(name)
       }
       case 'ready':
+        this.#on(action.at).hasCalledReady = true
         return this.#watch(new ReadyCall(this.#on(action.at), action.timeoutMs))
       case 'settled':
         return this.#watch(new SettledCall(this.#on(action.at), action.peers ?? 'all', action.timeoutMs))
