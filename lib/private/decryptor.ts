@@ -40,8 +40,8 @@ export class Decryptor {
       case 'proof':
         return { type: 'proof', proofs: message.proofs }
       case 'have': {
-        const { type, stated, sent, refused, late, claim, partial, waits, more, gauge } = message
-        return { type, stated, sent, refused, late, claim, partial, waits, more, gauge, distances: [] }
+        const { type, stated, sent, refused, late, claim, partial, waits, more, gauge, sketched } = message
+        return { type, stated, sent, refused, late, claim, partial, waits, more, gauge, sketched, distances: [] }
       }
       case 'ping':
         return { type: 'ping', sentAt: message.sentAt, echo: message.echo, held: message.held, sum: null }

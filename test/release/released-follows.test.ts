@@ -77,6 +77,6 @@ test('replicates without summaries when it offers them to a host of 0.4.0', opti
   giveLives(clock, hosts)
   const [, down] = tapped(...hosts)
   clock.run(20_000)
-  t.ok(down.some((frame) => 'summaries' in frame))
+  t.ok(JSON.stringify(down[0]).includes('"sketch"'))
   for (const host of hosts) t.deepEqual([host.counter('n').value, host.coherent, host.statistics().unknown], [3, true, 0])
 })

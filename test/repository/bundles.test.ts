@@ -21,7 +21,7 @@ const features = {
   pub: /^lib\/admission\/(?!(messages|requests|token)\.ts)/,
   postgres: /^lib\/postgres\//,
   records: /^lib\/records\//,
-  signed: /^lib\/(signed\/|protocol\/signed\/list-summaries)/,
+  signed: /^lib\/(signed\/|protocol\/signed\/kept-follows)/,
   graph: /^lib\/signed\/(follow-graph|graph-|follow-reach)/,
   server: /^lib\/(client\/server|rooms\/clients|journal\/file)\//
 }

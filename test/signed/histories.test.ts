@@ -29,7 +29,7 @@ test('keeps every promise when relays lie, authors equivocate and backups are re
 })
 
 test('keeps every promise when even hosts with few authors begin with summaries', slow, (t) => {
-  t.teardown(plant([replace('whether a host offers summaries', () => () => true)]))
+  t.teardown(plant([replace('whether a host offers sketches', () => () => true)]))
   const seeds = seedsOf(50)
   t.deepEqual(faultsIn(seeds, signedHistory), [], toldOf(seeds))
   t.end()

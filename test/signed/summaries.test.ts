@@ -3,11 +3,11 @@
  */
 import test from 'tape'
 import type { Frame } from '../../index.js'
-import { summaryAuthorsMin } from '../../lib/protocol/signed/list-summaries.js'
+import { sketchAuthorsMin } from '../../lib/protocol/sync/sketch.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
-import { count, tapped } from './follow-stories.js'
-import { ann, bob, eve, give, Hand, hostOf, seal, type Host } from './hosts.js'
+import { count, crowdOf, tapped } from './follow-stories.js'
+import { ann, bob, eve, give, Hand, hostOf, meet, seal, type Host } from './hosts.js'
 import { circle, equalHosts, summaryStories } from './summary-stories.js'
 
 for (const [name, story] of Object.entries(summaryStories)) {
@@ -53,7 +53,9 @@ test('lists no author when the pub has more, but only of identities that the pho
 test('sends neither follows nor digests when only a change is new', (t) => {
   const clock = new Clock()
   const [phone, pub] = equalHosts(clock)
-  const lists = openingOf(clock, [count(phone, 1), pub]).filter((frame) => 'follow' in frame || 'digests' in frame)
+  const lists = openingOf(clock, [count(phone, 1), pub]).filter((frame) =>
+    'follow' in frame || ('digests' in frame && !('sums' in frame))
+  )
   t.deepEqual([lists, pub.counter('n').value], [[], 1])
   t.end()
 })
@@ -61,22 +63,47 @@ test('sends neither follows nor digests when only a change is new', (t) => {
 test('uses summaries only when both hosts know enough authors', slow, (t) => {
   const uses = [2, 1].map((fewer) => {
     const clock = new Clock()
-    return openingOf(clock, equalHosts(clock, {}, summaryAuthorsMin - fewer)).some((frame) => 'summary' in frame)
+    return openingOf(clock, equalHosts(clock, {}, sketchAuthorsMin - fewer)).some((frame) => 'sums' in frame)
   })
   t.deepEqual(uses, [false, true], "a host's own author counts")
   const clock = new Clock()
   const [newcomer, [, pub]] = [hostOf(clock, bob), equalHosts(clock)]
-  t.notOk(openingOf(clock, [newcomer, pub]).some((frame) => 'summary' in frame))
-  t.equal(newcomer.counter('old').value, summaryAuthorsMin)
+  t.notOk(openingOf(clock, [newcomer, pub]).some((frame) => 'sums' in frame))
+  t.equal(newcomer.counter('old').value, sketchAuthorsMin)
   t.end()
 })
 
-test('ends the session when a summary is malformed, and ignores one that it did not ask for', (t) => {
+test('ends the session when hashes of lists are malformed, or not due', (t) => {
   const clock = new Clock()
   const host = hostOf(clock, bob)
-  const byes = [null, ['vector'], ['vector', 'short'], ['vector', ''], ['other', '']].map((summary) => {
-    return new Hand(clock, host, ann).tell({ summary }).bye
-  })
-  t.deepEqual(byes, ['frame', 'frame', 'frame', null, null])
+  const byes = [null, [''], ['', 'short'], ['', '']].map((lists) => new Hand(clock, host, ann).tell({ lists }).bye)
+  t.deepEqual(byes, ['frame', 'frame', 'frame', 'frame'])
+  t.end()
+})
+
+/** A phone, and a pub that follows the phone's circle but for Eve, and more. */
+function differentHosts(clock: Clock): [Host, Host] {
+  const [phone, pub] = equalHosts(clock, { follow: [...circle, eve] })
+  for (const { id } of crowdOf(300)) pub.me.follow(id)
+  meet(clock, phone, pub, 1_000)
+  return [phone, pub]
+}
+
+test('sends no list when the peer has kept it', slow, (t) => {
+  const clock = new Clock()
+  const [phone, pub] = differentHosts(clock)
+  const lists = openingOf(clock, [count(phone, 1), pub]).flatMap((frame) => ('follow' in frame ? [frame.follow] : []))
+  t.deepEqual([lists, pub.counter('n').value, phone.coherent], [[[]], 1, true])
+  t.end()
+})
+
+test('sends its list when it has changed since the peer kept it', slow, (t) => {
+  const clock = new Clock()
+  const [phone, pub] = differentHosts(clock)
+  phone.me.block(ann.id)
+  meet(clock, phone, pub, 1_000)
+  phone.me.follow(ann.id)
+  meet(clock, phone, pub, 1_000)
+  t.equal(phone.counter('old').value, sketchAuthorsMin)
   t.end()
 })

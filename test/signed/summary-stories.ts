@@ -4,7 +4,7 @@
 import { deepEqual, equal } from 'node:assert'
 import type { Frame, Source } from '../../index.js'
 import { limits } from '../../lib/base/limits.js'
-import { summaryAuthorsMin } from '../../lib/protocol/signed/list-summaries.js'
+import { sketchAuthorsMin } from '../../lib/protocol/sync/sketch.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'
 import { count, crowdOf } from './follow-stories.js'
@@ -14,7 +14,7 @@ import { ann, bob, carl, eve, give, hostOf, link, Machine, meet, seal, type Host
 export const circle = [ann, bob, carl, ...crowdOf(80)]
 
 /** Gives each host the same lives of Ann. Each has counted 1 in `old`. */
-export function giveLives(clock: Clock, hosts: Host[], lives = summaryAuthorsMin): void {
+export function giveLives(clock: Clock, hosts: Host[], lives = sketchAuthorsMin): void {
   const rows = [{ seq: 1, name: 'old', body: 1 }]
   const messages = Array.from({ length: lives }, (_, i) => seal(ann, `${ann.id}/old~${i}`, 'counter', rows))
   for (const host of hosts) give(clock, host, messages)
@@ -66,7 +66,7 @@ export const summaryStories = {
           host.me.block(ann.id)
           host.me.follow(ann.id)
           clock.run(500)
-          deepEqual(host.counter('old').read(), { coherent: true, value: summaryAuthorsMin }, `after ${ms} ms`)
+          deepEqual(host.counter('old').read(), { coherent: true, value: sketchAuthorsMin }, `after ${ms} ms`)
           cut()
         }
       }
@@ -107,13 +107,13 @@ export const summaryStories = {
     const frames: Frame[] = []
     linkSlowly(clock, phone, count(pub, 1), frames)
     clock.run(30_000)
-    deepEqual([phone.counter('n').value, frames.filter((frame) => 'digests' in frame)], [1, []])
+    deepEqual([phone.counter('n').value, frames.filter((frame) => 'digests' in frame && !('sums' in frame))], [1, []])
   },
   'finds two changes under one seq when the peer never claims'(): void {
     const clock = new Clock()
     const hosts = equalHosts(clock)
     hosts.forEach((host, i) => give(clock, host, [seal(ann, `${ann.id}/a~1`, 'counter', [{ seq: 1, name: 'n', body: 1 + i }])]))
-    linkSlowly(clock, ...hosts, [], (frame) => ('a' in frame ? { a: frame.a, u: frame.u } : frame))
+    linkSlowly(clock, ...hosts, [], (frame) => ('a' in frame ? { ...frame, y: undefined } : frame))
     clock.run(limits.timeoutMs + 25_000)
     deepEqual(hosts.map((host) => host.counter('n').value), [2, 2])
   },

@@ -78,7 +78,7 @@ export const partsStories = {
     clock.run(500)
     const hasSums = (): boolean => peer.heard.some((frame) => 'sums' in frame)
     writer.say(made([1, 'writer~1'], [1], ['y']))
-    peer.hello('peer', { f: ['parts7'] })
+    peer.hello('peer', { f: ['sketch'] })
     clock.settle()
     deepEqual([store.counter('y').value, hasSums()], [1, false])
     clock.run(500)
@@ -87,7 +87,7 @@ export const partsStories = {
   'sends other sums of the same vector when the hello of the peer is another'(): void {
     const { world, a } = crowdedPair()
     const [first, second] = ['one', 'other'].map((digest) => {
-      return world.probe(a).say(hello('c', digest, { f: ['parts0'] })).hear().find(({ sums }) => sums !== undefined)?.['sums']
+      return world.probe(a).say(hello('c', digest, { f: ['sketch'] })).hear().find(({ sums }) => sums !== undefined)?.['sums']
     })
     notEqual(first, second)
   }

@@ -6,7 +6,7 @@ import { signedHistory } from '../signed/history.js'
 import { summaryStories } from '../signed/summary-stories.js'
 import { slow } from '../support/slow.js'
 import { partsEverywhere } from './mutations/parts.js'
-import { plant, replace } from './plant.js'
+import { plant } from './plant.js'
 import { runSchedule } from './schedule.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
 import { sorts } from './sorts.js'
@@ -32,7 +32,7 @@ test('sends no change in an idle reconnect when vectors are compared in parts', 
 })
 
 test('passes the histories of signed stores when parts follow a summary that differs', slow, (t) => {
-  t.teardown(plant([partsEverywhere, replace('whether a host offers summaries', () => () => true)]))
+  t.teardown(plant([partsEverywhere]))
   const seeds = seedsOf(20)
   t.deepEqual(faultsIn(seeds, signedHistory), [], toldOf(seeds))
   t.end()

@@ -13,7 +13,7 @@ export const memberRules: Cautions = {
   resendsUnconfirmed: false,
   movesCopiedWrites: false,
   sendsOwnLast: true,
-  offersParts: false,
+  sketchesOwn: false,
   nameRules: (replica) => new UntrustedPubRules(replica)
 }
 

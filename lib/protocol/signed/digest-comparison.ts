@@ -14,9 +14,10 @@
 import type { Author } from '../log/author.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Session } from '../sync/session.js'
-import type { Frame } from '../wire/message.js'
+import { Sketch, type Compared as Outcome } from '../sync/sketch.js'
+import { summaryOf } from '../sync/vector-digest.js'
+import type { AuthorDigests, Frame } from '../wire/message.js'
 import type { Digests } from './digests.js'
-import type { ListSummaries } from './list-summaries.js'
 
 /** The most authors in one message. Part of the protocol. */
 export const digestsMax = 256
@@ -24,8 +25,8 @@ export const digestsMax = 256
 /** Digests must differ for this many rounds. Before that, changes may be on their way. */
 const differingRounds = 3
 
-/** Authors are quiet from the second round on. The summary waits one more for digests that take time. */
-const [summaryRoundMin, summaryRoundMax] = [2, 3]
+/** Authors are quiet from the second round on. The sketch waits one more for digests that take time. */
+const [sketchRoundMin, sketchRoundMax] = [2, 3]
 
 /** The longest wait between two requests for one author. */
 const waitMsMax = 3_600_000
@@ -54,6 +55,8 @@ type Track = {
 
 const newTrack = (): Track => ({ size: 0, ours: null, theirs: null, rounds: 0 })
 
+type Stated = [key: string, digest: string]
+
 /** What a session knows about one author. */
 type Compared = {
   /** The highest seq at the last round. */
@@ -76,9 +79,14 @@ export class DigestComparison {
   /** The authors that the next round looks at; null before the first, which looks at all. */
   #watched: Set<Author> | null = null
   #roundAt: number | null = null
-  readonly #stating: [id: string, digest: string][] = []
+  #stating: Stated[] = []
+  /** The first digests are nearly always equal, which one symbol shows. */
+  private readonly sketch: Sketch<Stated> = new Sketch(this.session, 1, (result) => this.#takeCompared(result))
+  /** An older peer's summary of its first digests, and this host's first digests until they are compared with it. */
+  theirSummary: string | null = null
+  #gathered: Stated[] | null = null
   readonly #asking: [id: string, above: Seq][] = []
-  /** The rounds whose digests wait in `#stating` for their summary; null once that is made. */
+  /** The rounds whose digests wait in `#stating` for their sketch; null once that is made. */
   #gatheredRounds: number | null = 0
   /** Whether the last round met a digest that was still being computed. */
   #isComputing = false
@@ -88,7 +96,6 @@ export class DigestComparison {
   constructor(
     private readonly session: Session,
     private readonly digests: Digests,
-    private readonly summaries: ListSummaries,
     /** Makes all sessions watch the authors that have changed. */
     private readonly spreadChanges: () => void
   ) {}
@@ -105,9 +112,9 @@ export class DigestComparison {
 
   /** Whether further rounds are needed. They follow only pings. */
   get isBusy(): boolean {
-    const { withholds, peerWithholds } = this.session
+    const { withholds, peerWithholds, hello } = this.session
     return !withholds && !peerWithholds &&
-      (this.#watched?.size !== 0 || (this.summaries.areUsed && this.#gatheredRounds !== null))
+      (this.#watched?.size !== 0 || ((hello.usesSketches || hello.usesSummaries) && this.#gatheredRounds !== null))
   }
 
   /** Call when an author leaves the log. */
@@ -116,9 +123,19 @@ export class DigestComparison {
   }
 
   /** Takes the peer's digests. It has sent its changes before, so unknown authors do not matter. */
-  take(digests: Readonly<Record<string, string>>): void {
+  take({ digests, sums, tally }: AuthorDigests): void {
+    if (sums === undefined) this.#takeAll(Object.entries(digests))
+    else this.sketch.take({ sums, tally })
+  }
+
+  #takeCompared({ equal, differing }: Outcome<Stated>): void {
+    this.#stating = differing
+    this.#takeAll(equal)
+  }
+
+  #takeAll(digests: readonly Stated[]): void {
     const { log } = this.session.replica
-    for (const [key, digest] of Object.entries(digests)) {
+    for (const [key, digest] of digests) {
       const markAt = log.author(key) === undefined ? key.lastIndexOf(lastingMark) : -1
       const author = log.author(markAt < 0 ? key : key.slice(0, markAt))
       if (author === undefined) continue
@@ -131,35 +148,47 @@ export class DigestComparison {
 
   /** The next message. Call it when the session has nothing else to send. */
   next(now: number): Frame | null {
-    const { session, session: { sender }, summaries } = this
+    const { session, session: { sender, hello } } = this
+    const sketched = this.sketch.takeUnsent()
+    if (sketched !== undefined) return { digests: {}, ...sketched }
     const isIdle = session.serving && (!session.sends || sender.isServed) && sender.barrier?.hasFrames !== true
-    if (!isIdle || session.withholds || session.peerWithholds || summaries.awaits('digests')) return null
+    if (!isIdle || session.withholds || session.peerWithholds || this.sketch.isWaiting) return null
     const isDue = now >= (this.#roundAt ?? now)
-    if (summaries.areUsed && this.#gatheredRounds !== null) return isDue ? this.#gather(now, this.#gatheredRounds + 1) : null
+    if (this.#gathered !== null) return this.#answerSummary(this.#gathered)
+    if ((hello.usesSketches || hello.usesSummaries) && this.#gatheredRounds !== null)
+      return isDue ? this.#gather(now, this.#gatheredRounds + 1) : null
     if (isDue && this.#stating.length + this.#asking.length === 0) this.#round(now)
     if (this.#stating.length > 0) return { digests: Object.fromEntries(this.#stating.splice(0, digestsMax)) }
     return this.#asking.length === 0 ? null : { w: Object.fromEntries(this.#asking.splice(0, digestsMax)) }
   }
 
-  /** Does one of the first rounds. After the last of them, returns the summary of their digests. */
+  /** Does one of the first rounds. After the last of them, begins the sketch of their digests. */
   #gather(now: number, rounds: number): Frame | null {
     this.#idleAt ??= now
     if (this.awaitsCatchUp(now - this.#idleAt)) return null
     this.#round(now)
-    const isLast = rounds >= (this.#isComputing ? summaryRoundMax : summaryRoundMin)
+    const isLast = rounds >= (this.#isComputing ? sketchRoundMax : sketchRoundMin)
     this.#gatheredRounds = isLast ? null : rounds
     if (!isLast) return null
-    const digests = Object.fromEntries(this.#stating)
-    return this.summaries.compare('digests', Object.entries(digests), (isEqual) => {
-      if (!isEqual) return
-      this.#stating.length = 0
-      this.take(digests)
-    })
+    // A later round may have stated an author again.
+    const items = [...new Map(this.#stating.splice(0))]
+    if (this.session.hello.usesSummaries) this.#gathered = items
+    else this.sketch.begin(items, ([key, digest]) => `${key} ${digest}\n`)
+    return this.next(now)
+  }
+
+  #answerSummary(items: Stated[]): Frame | null {
+    if (this.theirSummary === null) return null
+    const hash = summaryOf(items)
+    this.#gathered = null
+    if (hash === this.theirSummary) this.#takeAll(items)
+    else this.#stating = items
+    return { summary: ['digests', hash] }
   }
 
   /**
    * Whether the first round waits for the peer's catch-up. An author whose changes arrive between
-   * two rounds is not quiet at this end only, so the summaries would differ, and all digests be
+   * two rounds is not quiet at this end only, so the sketches would differ, and more be
    * sent. A peer that never claims cannot put the comparison off for longer than `timeoutMs`.
    */
   private awaitsCatchUp(waitedMs: number): boolean {
@@ -188,11 +217,11 @@ export class DigestComparison {
   }
 
   #round(now: number): void {
-    const { replica, repeats } = this.session
+    const { peer, replica, repeats } = this.session
     this.#roundAt = now + roundShare * replica.limits.pingMs
     this.#isComputing = false
     this.spreadChanges()
-    const watched = this.#watched ??= new Set(replica.log.everyAuthor())
+    const watched = this.#watched ??= new Set((peer ?? replica.log).everyAuthor())
     for (const author of watched) if (this.#isSettled(author, now)) watched.delete(author)
     if (this.#asking.length > 0) repeats.allowResend()
     replica.auditCounts.rounds += 1

@@ -33,7 +33,9 @@ export class AckRetry {
     if (heartbeat.echoedTo < this.#lookedAt + limits.pingMs) return
     // A peer that sends no changes answers no ack request, but has sent its vector by now.
     if (!session.receives) this.answered(peer, this.#lookedAt)
-    const isOverdue = sender.isServed && !this.#isHindered && this.#unacknowledged(peer, this.#lookedMoves).length > 0
+    // `lag` visits only the authors that have changed, and `#unacknowledged` may visit all.
+    const isOverdue = sender.isServed && !this.#isHindered && peer.lag > 0 &&
+      this.#unacknowledged(peer, this.#lookedMoves).length > 0
     this.#lookedAt = heartbeat.sentAt
     this.#lookedMoves = log.moves
     if (isOverdue && !sender.ackSender.ackRequest.isOpen) sender.requestAck()

@@ -1,16 +1,14 @@
 /**
  * Defines planted bugs in comparing a vector in parts, and the patch that lets small stores do that.
  */
+import type { EntrySnapshot } from '../../../lib/protocol/sync/ack-sender.js'
 import { summaryStories } from '../../signed/summary-stories.js'
 import type { Mutation } from '../mutations.js'
 import { partsStories } from '../parts-stories.js'
 import { replace } from '../plant.js'
 
-/** Makes every host offer 1 to 16 parts, so that the few authors of random histories have equal and differing ones. */
-export const partsEverywhere = replace('how many parts a host offers', () =>
-  function() {
-    return Math.min(4, this['session'].replica.log.authorsSize - 1)
-  })
+/** Makes every host offer sketches, so that the few authors of random histories have equal and differing entries. */
+export const partsEverywhere = replace('whether a host offers sketches', () => () => true)
 
 const stories = { ...partsStories, ...summaryStories }
 
@@ -35,41 +33,44 @@ export const partsMutations: readonly Mutation[] = [
     options: { audit: false },
     patches: [
       partsEverywhere,
-      replace('the sum of a part', (real) =>
-        function(entries, salt) {
-          return real.call(this, entries.map(({ author }) => ({ author, have: 0, ranges: [] })), salt)
+      replace('the items of a sketch', (real) =>
+        function(entries, lineOf) {
+          real.call(this, entries, (entry) => lineOf({ ...entry as EntrySnapshot, have: 0, ranges: [] }))
         })
     ]
   },
   {
     name: 'a sum leaves out the ranges',
     story: story('fills a gap when two entries differ only in their ranges'),
-    patches: [replace('the sum of a part', (real) =>
-      function(entries, salt) {
-        return real.call(this, entries.map((entry) => ({ ...entry, ranges: [] })), salt)
+    patches: [replace('the items of a sketch', (real) =>
+      function(entries, lineOf) {
+        real.call(this, entries, (entry) => lineOf({ ...entry as EntrySnapshot, ranges: [] }))
       })]
   },
   {
     name: 'an equal part acknowledges the changes that came after its sum',
     story: story('exchanges a write, and confirms it no sooner, when it is made at any moment of the opening'),
     patches: [
-      replace('what follows when a part is equal', (real) =>
-        function(entries) {
-          real.call(this, entries.map((entry) => ({ ...entry, have: entry.author.held.have })))
+      replace("what follows the vector's sketch", (real) =>
+        function(result) {
+          real.call(this, { ...result, equal: result.equal.map((entry) => ({ ...entry, have: entry.author.held.have })) })
         })
     ]
   },
   {
     name: 'an equal part acknowledges nothing',
     story: fewWriters,
-    patches: [replace('what follows when a part is equal', () => () => {})]
+    patches: [replace("what follows the vector's sketch", (real) =>
+      function(result) {
+        real.call(this, { ...result, equal: [] })
+      })]
   },
   {
     name: 'the differing parts are not sent',
     story: fewWriters,
-    patches: [replace('which authors follow the sums', (real) =>
-      function(theirs) {
-        return real.call(this, theirs).slice(0, 0)
+    patches: [replace("what follows the vector's sketch", (real) =>
+      function(result) {
+        real.call(this, { ...result, differing: [] })
       })]
   },
   {
@@ -83,7 +84,7 @@ export const partsMutations: readonly Mutation[] = [
   {
     name: 'sums have no salt',
     story: story('sends other sums of the same vector when the hello of the peer is another'),
-    patches: [replace('the salt of the sums', () => () => '')]
+    patches: [replace('the salt of the sums', () => () => 'A'.repeat(22))]
   },
   {
     name: 'the signed check begins before the catch-up has arrived',
