@@ -24,7 +24,8 @@ const leastVersions: Record<string, Version> = {
   'records.mjs': '0.7.0',
   'follows.mjs': '0.8.0',
   'signed-records.mjs': '0.9.0',
-  'catching-up.mjs': '0.10.0'
+  'catching-up.mjs': '0.10.0',
+  'stream-ids.mjs': '0.11.0'
 }
 const allNames = readdirSync(new URL('./', import.meta.url)).filter((one) => one.endsWith('.mjs') && one !== 'packaging.mjs')
   .sort()
