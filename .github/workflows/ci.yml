@@ -21,10 +21,10 @@ jobs:
           - stages: check workflow site
           - stages: newest
           - stages: connections
-          - { stages: rest, shard: 1/4 }
-          - { stages: rest, shard: 2/4 }
-          - { stages: rest, shard: 3/4 }
-          - { stages: rest, shard: 4/4 }
+          - stages: slow
+          - { stages: installed, shard: 1/3 }
+          - { stages: installed, shard: 2/3 }
+          - { stages: installed, shard: 3/3 }
     runs-on: ubuntu-latest
     container:
       image: node:20-bookworm
@@ -46,7 +46,7 @@ jobs:
         env:
           SHARD: ${{ matrix.shard }}
       - uses: actions/upload-artifact@v4
-        if: ${{ !cancelled() && matrix.stages == 'rest' }}
+        if: ${{ !cancelled() && matrix.stages == 'installed' }}
         with:
           name: pictures-${{ strategy.job-index }}
           path: .ci/pictures
