@@ -23,7 +23,7 @@ export function observerOf(core: Core): GossipListener {
       core.lastFailure.connected(session)
       core.streams.lostWrites.connected(session)
       core.readiness?.connected(session)
-      if (expected) core.expectByLabel(host, named === null ? id : null)
+      if (expected) core.expectByStream(host, named === null ? id : null)
       else if (core.coherence.named.has(host)) core.expectPeer(host)
       else core.ackWaiter?.review(host)
       if (!session.isHidden) core.notify('connect', core.peer(session))

@@ -153,7 +153,7 @@ class AckWait implements PeerWait<string[]> {
   /** A host that the user has named or dialled may stay away without a warning. */
   isStuck(): boolean {
     const { coherence, replica: { sessions } } = this.core
-    const isLeftByLabel = (host: string): boolean => sessions.absent.has(host) && coherence.isExpectedByLabel(host)
+    const isLeftByLabel = (host: string): boolean => sessions.absent.has(host) && coherence.isExpectedByStream(host)
     if (this.peers === 'all' && this.#lacking.size > 0 && [...this.#lacking].every(isLeftByLabel)) return true
     const waiting = this.#waiting()
     return waiting.some(({ obstacles }) => obstacles.current === 'refused') ||

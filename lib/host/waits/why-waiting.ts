@@ -33,7 +33,7 @@ export function absenceOf(host: string, coherence: Coherence, sessions: Sessions
   if (coherence.joining.has(host)) return { problem: `Peer ${shown(host)} is still connecting.` }
   const problem = `Peer ${shown(host)} is not connected.`
   if (coherence.named.has(host) && !sessions.absent.get(host)) return { problem, remedy: otherNameIn(sessions, coherence) }
-  if (!coherence.isExpectedByLabel(host)) return { problem }
+  if (!coherence.isExpectedByStream(host)) return { problem }
   const remedy = 'Connect again, because a peer stays expected after it has left if its stream had an `id` or a `host`. ' +
     'For peers that come and go, pass `expected: false` to createStream, or call `forget` with the name of the peer.'
   return { problem, remedy }
