@@ -32,7 +32,7 @@ export class AdversaryLink {
   said = 0
   /** Decodes the host's messages on this connection. */
   hearing = new MessageReader()
-  private sentReader = new MessageReader()
+  private sentReader = new MessageReader(this.hearing)
   private pipes: [there: Pipe, back: Pipe] | null = null
   private recording: Message[][] = []
   private waiting: Uint8Array[] = []
@@ -129,7 +129,7 @@ export class AdversaryLink {
     this.pipes = pipes
     this.said = 0
     this.hearing = new MessageReader()
-    this.sentReader = new MessageReader()
+    this.sentReader = new MessageReader(this.hearing)
     this.recording = this.context.traffic.record(this.host.name)
     this.waiting = []
     this.pendingRead = null

@@ -28,12 +28,11 @@ import type { WireChange } from './message-reader.js'
  * `came` has all of them. `brought` has those that were new to the host.
  */
 class LinkEnd {
-  readonly reader = new MessageReader()
   readonly came = new Map<string, Expire>()
   readonly brought = new Map<string, Expire>()
   readonly requests = new EchoRequests()
 
-  constructor(readonly connection: number) {}
+  constructor(readonly connection: number, readonly reader: MessageReader) {}
 }
 
 class EchoCheck {
@@ -97,7 +96,8 @@ class EchoCheck {
     this.ends.set(link, ends)
     const known = ends.get(host)
     if (known?.connection === link.connections) return known
-    const made = new LinkEnd(link.connections)
+    const other = [...ends.values()].find(({ connection }) => connection === link.connections)
+    const made = new LinkEnd(link.connections, new MessageReader(other?.reader))
     ends.set(host, made)
     return made
   }

@@ -26,12 +26,19 @@ export function messagesIn(bytes: Uint8Array): Message[] {
 /** Reads the messages of one sender, and remembers the number that it assigns to each author. */
 export class MessageReader {
   private readonly numbers = new Map<string, string>()
+  private opposite: MessageReader | null = null
+
+  /** Pass the reader of the connection's other direction, so that both can read negative keys. */
+  constructor(opposite?: MessageReader) {
+    if (opposite === undefined) return
+    this.opposite = opposite
+    opposite.opposite = this
+  }
 
   /** Records the authors that a message introduces, and returns the changes that it carries. */
   changes(message: Message): WireChange[] {
-    if ('a' in message) {
-      for (const key of Object.keys(message.a)) this.author(key)
-    }
+    const vector = 'a' in message ? message.a : 'w' in message ? message.w : {}
+    for (const key of Object.keys(vector)) this.author(key)
     if (!('c' in message)) return []
     const { s, k, q, n, p, e, c } = message
     const author = this.author(Array.isArray(s) ? s.join('~') : String(s))
@@ -44,6 +51,7 @@ export class MessageReader {
 
   /** Returns the author for a key of a version vector, or '' for an unknown number. */
   author(key: string): string {
+    if (/^-\d+$/.test(key)) return this.opposite?.numbers.get(key.slice(1)) ?? ''
     const [first, second, third] = key.split('~') as [string, string?, string?]
     if (second === undefined) return this.numbers.get(first) ?? ''
     if (third === undefined) return key
