@@ -6,7 +6,7 @@ import { GracefulClose } from '../../../lib/host/waits/graceful-close.js'
 import { LastFailure } from '../../../lib/host/waits/last-failure.js'
 import { LostWrites } from '../../../lib/host/waits/lost-writes.js'
 import { Readiness, ReadyWait } from '../../../lib/host/waits/ready.js'
-import { StreamLabels } from '../../../lib/host/core/stream-labels.js'
+import { StreamIds } from '../../../lib/host/core/stream-ids.js'
 import { Dial } from '../../../lib/protocol/dial/dial.js'
 import { Obstacles } from '../../../lib/protocol/sync/obstacle.js'
 import { AckRetry } from '../../../lib/protocol/sync/ack-retry.js'
@@ -21,12 +21,12 @@ const replace = replacerOf({
   'who succeeds an ended stream': method(ReadyWait, (it) => it.passOn),
   'whether ready ends': method(ReadyWait, (it) => it.check),
   'which failure explains a wait': method(LastFailure, (it) => it.watch),
-  'whether an id has passed to another host': method(StreamLabels, (it) => it.isReplaced),
+  'whether an id has passed to another host': method(StreamIds, (it) => it.isReplaced),
   'what a ping does to an obstacle': method(Obstacles, (it) => it.review),
   'whether a peer has dropped a write early': method(Obstacles, (it) => it.hasDroppedEarly),
   'when an overdue acknowledgement is asked for': method(AckRetry, (it) => it.look),
   'which hosts close reports': method(GracefulClose, (it) => it.begin),
-  'for which departed peer the writes were meant': method(LostWrites, (it) => it['meantFor']),
+  'for which former peer the writes were meant': method(LostWrites, (it) => it['meantFor']),
   'which hosts get a last dial': method(Dial, (it) => it.unlinked)
 })
 
@@ -130,7 +130,7 @@ export const mutations: readonly Mutation[] = [
     name: 'close says nothing of a server that is not expected any more',
     sort: 'stores',
     seed: 11,
-    patches: [replace('for which departed peer the writes were meant', () => () => null)]
+    patches: [replace('for which former peer the writes were meant', () => () => null)]
   },
   {
     name: 'settled believes the vector of a peer that has dropped a write as expired',
