@@ -51,7 +51,8 @@ export function rowOf(error: unknown): Row | undefined {
 
 // Remedies that several rows share. Rows with one remedy count as one cause (failure-warnings.ts).
 
-const pipeBoth = 'At both ends, pipe both directions through the same codec: pull(stream, encode, socket, decode, stream).'
+const runAndPipe =
+  'Check that neither process is frozen or overloaded. If you pipe the stream yourself, pipe both directions through the same codec at both ends: pull(stream, encode, socket, decode, stream).'
 const sameCodec = 'Use the same codec at both ends, and check that the address leads to a host of pull-gossip.'
 const codecOrder = 'Pipe in this order: pull(stream, doubleline.stringify(), socket, doubleline.parse(), stream).'
 const sameNet = 'Set the same options net, generation and signed on both hosts, or connect to another host.'
@@ -133,7 +134,7 @@ export const failedStage = /* @__PURE__ */ failure(
   'the connection, or a stage that is piped to it, failed: {why}.',
   'If this repeats, use the same codec at both ends. TCP joins and splits messages, so the codec must mark where each ends, as doubleline does.'
 )
-export const noHello = /* @__PURE__ */ failure('ERR_HELLO', 'no hello arrived from {peer} within {ms} ms (helloMs).', pipeBoth)
+export const noHello = /* @__PURE__ */ failure('ERR_HELLO', 'no hello arrived from {peer} within {ms} ms (helloMs).', runAndPipe)
 export const notHelloFirst = /* @__PURE__ */ failure(
   'ERR_HELLO',
   'the first message of the peer was not its hello.',
@@ -237,7 +238,7 @@ export const wrongKey = /* @__PURE__ */ failure(
 export const noProof = /* @__PURE__ */ failure(
   'ERR_HELLO',
   '{peer} sent its hello, but no proof of its key within {ms} ms (helloMs).',
-  pipeBoth
+  runAndPipe
 )
 export const keylessClient = /* @__PURE__ */ failure(
   'ERR_KEY',
@@ -294,7 +295,7 @@ export const unansweredDial = /* @__PURE__ */ failure(
 export const closedAtOnce = /* @__PURE__ */ failure(
   'ERR_RESET',
   'the other end closed the connection without a hello.',
-  'Check the scheme of the address: a port that expects TLS does that.'
+  'If the address leads to a proxy, check that the server behind it is running. Otherwise check the scheme: a port that expects TLS does that too.'
 )
 export const brokenConnection = /* @__PURE__ */ loss('ERR_RESET', 'the connection broke ({why}).', reconnect)
 export const cutFrame = /* @__PURE__ */ loss(
@@ -324,6 +325,11 @@ export const unendedStream = /* @__PURE__ */ loss(
   'the session was over, but the peer did not close its end within closeMs, so the connection was cut.',
   reconnect
 )
+
+/** Returns the error for a dial that ended before the peer's hello. A proxy may close or reset it. */
+export function ungreetedDial(error: Error | null): Error {
+  return error === null || rowOf(error) === brokenConnection ? closedAtOnce({ cause: error?.cause }) : error
+}
 
 // What a client (`pull-gossip/client`) notices. It keeps its writes, and dials again.
 
@@ -357,7 +363,7 @@ type ByeFacts = ({ peer: string | null } | { server: string }) & { cause?: strin
 export const byes: Byes = {
   frame: ['{peer} could not decode our data.', sameCodec],
   size: ['{peer} received a frame that exceeds one of its limits.', sameLimits],
-  hello: ['{peer} received no hello from this host, or its option host names another one.', pipeBoth],
+  hello: ['{peer} received no hello from this host, or its option host names another one.', runAndPipe],
   version: ['{peer} speaks another version of the protocol.', update],
   net: ['{peer} belongs to another network.', sameNet],
   self: ['{peer} has the same name as this host.', uniqueName],

@@ -13,7 +13,7 @@
  * nor grow the set of causes.
  */
 import { isGossipError, type GossipError, type SessionError } from './errors.js'
-import { closedAtOnce, failedStage, noConnection, rowOf } from './connection-failures.js'
+import { closedAtOnce, failedStage, noConnection, noWebSocket, rowOf } from './connection-failures.js'
 import { warn } from './warn.js'
 
 /** These dials take about 30 s, which gives a server time to start. */
@@ -30,6 +30,7 @@ const passingReasons: unknown[] = ['ERR_RESET', 'ERR_TIMEOUT', 'ERR_PEERS', 'tim
 
 const warnedCauses = /* @__PURE__ */ new WeakMap<object, Set<string>>()
 const heardErrors = /* @__PURE__ */ new WeakSet<object>()
+const stageErrors = /* @__PURE__ */ new WeakSet<object>()
 
 /** `host` is the object whose warnings are counted together. `hint` says how to get every failure. */
 export type Warning = { host: object; subject: string; hint: string }
@@ -39,12 +40,26 @@ export function markHeard(error: unknown): void {
   if (error instanceof Object) heardErrors.add(error)
 }
 
+/** Records that a stage has answered a frame with this abort, as `pull.map` does if its encoder throws. */
+export function markStageError(abort: unknown): void {
+  if (typeof abort === 'object' && abort !== null) stageErrors.add(abort)
+}
+
 /**
  * Whether the caller has ended a stream on purpose: `abort`, with which its source was aborted, is
- * an error of the caller's own. A socket's error has a code, and a faulty encoder throws a TypeError.
+ * an error of the caller's own. A socket's error has a code, and an encoder's error is marked.
  */
 export function isOwnAbort(error: SessionError, abort: unknown): boolean {
-  return error === abort && (error.name === 'AbortError' || (error.name === 'Error' && error.code === undefined))
+  if (error !== abort) return false
+  return error.name === 'AbortError' || (error.name === 'Error' && error.code === undefined && !stageErrors.has(error))
+}
+
+/**
+ * Returns the error for a connection whose output has ended with `end`, if a stage such as the
+ * encoder has failed; otherwise undefined. Some encoders tell only the connection of their error.
+ */
+export function stageFailure(end: SessionError): GossipError | undefined {
+  return isGossipError(end) || isLost(end) || end.name === 'AbortError' ? undefined : explained(end)
 }
 
 /** Warns of an error that ended a connection, if that is due by rules 1 to 3. */
@@ -66,9 +81,10 @@ export function isLost({ code }: SessionError): boolean {
   return lostCodes.includes(code)
 }
 
-/** Whether an error of Node says that a dial found no server. */
+/** Whether an error, of Node or of this package, says that a dial found no server. */
 export function isServerMissing(error: unknown): boolean {
-  return noServerCodes.includes((error as SessionError | null | undefined)?.code)
+  const row = rowOf(error)
+  return row === noConnection || row === noWebSocket || noServerCodes.includes((error as SessionError | null | undefined)?.code)
 }
 
 function isMistake(given: SessionError): boolean {

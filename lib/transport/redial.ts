@@ -5,7 +5,7 @@
 import { Backoff } from '../protocol/dial/backoff.js'
 import { withoutUserAndQuery } from '../base/redact-address.js'
 import type { GossipError } from '../base/errors.js'
-import { stalledSync, unansweredDial } from '../base/connection-failures.js'
+import { stalledSync, unansweredDial, ungreetedDial } from '../base/connection-failures.js'
 import type { Limits } from '../base/limits.js'
 import { afterPatience } from '../base/patience.js'
 import type { Duplex } from '../base/pull.js'
@@ -148,7 +148,7 @@ export class Redial<Link extends DialledLink> {
       this.#countProgress(link, lastedMs)
       if (this.link !== link) return
       this.link = null
-      if (this.#attempt === null) this.#backOff(error)
+      if (this.#attempt === null) this.#backOff(link.hasAdvanced() === null && !this.#isStopped ? ungreetedDial(error) : error)
     })
     before?.end()
     this.#checkAfter(limits.pingMs)

@@ -16,7 +16,8 @@ export function explained(error: Error, scheme: string): Error {
     const other = scheme === 'wss' ? 'tls:// if the host listens on TLS' : 'tcp:// if the host listens on TCP'
     error.message = `${message}; that port does not accept WebSockets: use ${other}`
   } else if (message === 'socket hang up' && scheme === 'ws') {
-    error.message = `${message}; a port that expects TLS does that: dial it with wss:// or tls://`
+    error.message =
+      `${message}; a proxy without a server does that, and so does a port that expects TLS, which needs wss:// or tls://`
   }
   return error
 }

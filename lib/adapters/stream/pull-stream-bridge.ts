@@ -7,6 +7,7 @@
  * here, or after the source is aborted with an error.
  */
 import { secondRead, secondSource, type GossipError } from '../../base/errors.js'
+import { stageFailure } from '../../base/failure-warnings.js'
 import { limits } from '../../base/limits.js'
 import { ignore, type Abort, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump, type End } from '../../base/pump.js'
@@ -137,7 +138,7 @@ class PullStreamBridge implements Events {
 
   #endOutput(end: End): void {
     this.#outputEnd = end
-    if (end !== true) return this.fail(end)
+    if (end !== true) return this.failWith(stageFailure(end) ?? broken(end))
     this.#attempt(() => this.#driver.end(), () => {
       this.#isFlushed = true
       this.#settle()

@@ -9,6 +9,7 @@
  */
 import { isGossipError, secondRead, type GossipError } from '../../base/errors.js'
 import { reusedStream, unendedStream, wrongSource } from '../../base/connection-failures.js'
+import { markStageError } from '../../base/failure-warnings.js'
 import { ignore, type Abort, type Duplex, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump, type End } from '../../base/pump.js'
 import { spanMsMin, type Time } from '../../base/time.js'
@@ -41,6 +42,8 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   #read: Source<unknown> | null = null
   #isReadEnded = false
   #hasFrame = false
+  /** Whether a frame is on its way through the stages after the source, in this call stack. */
+  #isSending = false
   #discarded = 0
   #cancelCut: (() => void) | null = null
   #isFinished = false
@@ -69,7 +72,9 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
 
   /** Answers the open read with a frame. */
   send(frame: Out): void {
+    this.#isSending = true
     this.#takeRead()(null, frame)
+    this.#isSending = false
   }
 
   /** Ends the source, and tells the open read. */
@@ -105,6 +110,7 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   }
 
   #abort(abort: End, cb: SourceCallback<Out>): void {
+    if (this.#isSending && this.openRead === null) markStageError(abort)
     this.ended ??= abort
     this.#owner.onLost(abort === true ? null : abort)
     this.#abortRead()

@@ -10,7 +10,7 @@
  *
  * A mesh does not keep every host at a name that is "crowded" (`crowded-dns-names.ts`).
  */
-import { unansweredDial } from '../../base/connection-failures.js'
+import { unansweredDial, ungreetedDial } from '../../base/connection-failures.js'
 import { Patience } from '../../base/patience.js'
 import { CrowdedDnsNames } from './crowded-dns-names.js'
 import type { Dial } from './dial.js'
@@ -233,7 +233,7 @@ export class DialScheduler {
   ended(link: Link, { error, mirrored }: LinkEnd, now: number): void {
     const target = this.#endHandshake(link)
     if (target === null) return
-    if (!mirrored) return this.backOff(target, error, now)
+    if (!mirrored) return this.backOff(target, ungreetedDial(error), now)
     const { uri, resolved } = link
     if (resolved !== null) this.#resolved.record(resolved)
     // The other addresses of the name must still be tried. They show whether the host is gone.
