@@ -29,7 +29,7 @@ import type { Replica } from '../protocol/replica/replica.js'
 import { FollowExchange } from '../protocol/signed/follows.js'
 import { identityIn, ownerOf, type Identity } from '../protocol/signed/identity.js'
 import { Signing, type SigningOptions } from '../protocol/signed/signing.js'
-import type { KeptFollows } from '../protocol/signed/kept-follows.js'
+import type { LegacySummaries } from '../protocol/signed/legacy-summaries.js'
 import type { Session } from '../protocol/sync/session.js'
 import { FollowLists } from './follow-lists.js'
 import { walk, type Bounds, type FollowReach } from './follow-reach.js'
@@ -136,8 +136,8 @@ export class GraphSigning extends Signing {
     if (this.canDrop(identity)) super.dropAll(identity)
   }
 
-  protected override exchangeOf(session: Session, kept: KeptFollows): FollowExchange {
-    return new GraphExchange(session, this.options.follows, kept)
+  protected override exchangeOf(session: Session, summaries: LegacySummaries): FollowExchange {
+    return new GraphExchange(session, this.options.follows, this.keptFollows, summaries)
   }
 
   private canDrop(identity: Identity): boolean {

@@ -74,9 +74,9 @@ test('is not coherent until a pub of 0.4.0 has sent a followed identity', option
 test('replicates without summaries when it offers them to a host of 0.4.0', options, async (t) => {
   const clock = new Clock()
   const hosts: [Host, Host] = [count(await oldHostOf(clock, bob, 'all'), 1), count(hostOf(clock, carl), 2)]
-  giveLives(clock, hosts)
+  giveLives(clock, hosts, 32)
   const [, down] = tapped(...hosts)
   clock.run(20_000)
-  t.ok(JSON.stringify(down[0]).includes('"sketch"'))
+  t.ok(down.some((frame) => 'summaries' in frame))
   for (const host of hosts) t.deepEqual([host.counter('n').value, host.coherent, host.statistics().unknown], [3, true, 0])
 })

@@ -1,5 +1,5 @@
 /**
- * Tests what summaries save when two signed hosts connect.
+ * Tests what sketches and kept follows save when two signed hosts connect.
  */
 import test from 'tape'
 import type { Frame } from '../../index.js'
@@ -60,7 +60,7 @@ test('sends neither follows nor digests when only a change is new', (t) => {
   t.end()
 })
 
-test('uses summaries only when both hosts know enough authors', slow, (t) => {
+test('sketches the vector only when both hosts know enough authors', slow, (t) => {
   const uses = [2, 1].map((fewer) => {
     const clock = new Clock()
     return openingOf(clock, equalHosts(clock, {}, sketchAuthorsMin - fewer)).some((frame) => 'sums' in frame)
@@ -68,7 +68,8 @@ test('uses summaries only when both hosts know enough authors', slow, (t) => {
   t.deepEqual(uses, [false, true], "a host's own author counts")
   const clock = new Clock()
   const [newcomer, [, pub]] = [hostOf(clock, bob), equalHosts(clock)]
-  t.notOk(openingOf(clock, [newcomer, pub]).some((frame) => 'sums' in frame))
+  const sketched = openingOf(clock, [newcomer, pub]).filter((frame) => 'sums' in frame)
+  t.deepEqual(sketched.map((frame) => 'digests' in frame), [true, true], 'a newcomer sketches only its digests')
   t.equal(newcomer.counter('old').value, sketchAuthorsMin)
   t.end()
 })
@@ -78,6 +79,16 @@ test('ends the session when hashes of lists are malformed, or not due', (t) => {
   const host = hostOf(clock, bob)
   const byes = [null, [''], ['', 'short'], ['', '']].map((lists) => new Hand(clock, host, ann).tell({ lists }).bye)
   t.deepEqual(byes, ['frame', 'frame', 'frame', 'frame'])
+  t.end()
+})
+
+test('ends the session when a summary is malformed, and ignores one that it did not ask for', (t) => {
+  const clock = new Clock()
+  const host = hostOf(clock, bob)
+  const byes = [null, ['vector'], ['vector', 'short'], ['vector', ''], ['other', '']].map((summary) => {
+    return new Hand(clock, host, ann).tell({ summary }).bye
+  })
+  t.deepEqual(byes, ['frame', 'frame', 'frame', null, null])
   t.end()
 })
 

@@ -6,6 +6,7 @@
  *
  * A *round* follows each ping. An author is *quiet* if, since the last round, its highest seq did not
  * rise and its cells did not become fewer. A round looks only at authors that changed or differ.
+ * The digests of the first rounds are *gathered*, and compared by one sketch (sync/sketch.ts).
  *
  * Cells expire at each host by its own clock, and may do so all the time. So near an expiry, hosts also
  * compare the *lasting* digest, which covers only the cells that expire after a *horizon*. The horizon is
@@ -15,9 +16,12 @@ import type { Author } from '../log/author.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Session } from '../sync/session.js'
 import { Sketch, type Compared as Outcome } from '../sync/sketch.js'
-import { summaryOf } from '../sync/vector-digest.js'
+import { fewSymbols } from '../sync/sketch-symbols.js'
+import { must } from '../wire/checks.js'
 import type { AuthorDigests, Frame } from '../wire/message.js'
+import { CatchUpWait } from './catch-up-wait.js'
 import type { Digests } from './digests.js'
+import type { LegacySummaries } from './legacy-summaries.js'
 
 /** The most authors in one message. Part of the protocol. */
 export const digestsMax = 256
@@ -82,20 +86,20 @@ export class DigestComparison {
   #stating: Stated[] = []
   /** The first digests are nearly always equal, which one symbol shows. */
   private readonly sketch: Sketch<Stated> = new Sketch(this.session, 1, (result) => this.#takeCompared(result))
-  /** An older peer's summary of its first digests, and this host's first digests until they are compared with it. */
-  theirSummary: string | null = null
-  #gathered: Stated[] | null = null
   readonly #asking: [id: string, above: Seq][] = []
-  /** The rounds whose digests wait in `#stating` for their sketch; null once that is made. */
-  #gatheredRounds: number | null = 0
+  /** The rounds whose digests wait in `#stating` for their sketch. */
+  #gatheredRounds = 0
+  #hasGathered = false
   /** Whether the last round met a digest that was still being computed. */
   #isComputing = false
-  /** When the session first had nothing else to send. */
-  #idleAt: number | null = null
+  /** How many authors the last round met for the first time. None of them is quiet yet. */
+  #newAuthors = 0
+  readonly #catchUp = new CatchUpWait(this.session)
 
   constructor(
     private readonly session: Session,
     private readonly digests: Digests,
+    private readonly summaries: LegacySummaries,
     /** Makes all sessions watch the authors that have changed. */
     private readonly spreadChanges: () => void
   ) {}
@@ -112,9 +116,16 @@ export class DigestComparison {
 
   /** Whether further rounds are needed. They follow only pings. */
   get isBusy(): boolean {
-    const { withholds, peerWithholds, hello } = this.session
-    return !withholds && !peerWithholds &&
-      (this.#watched?.size !== 0 || ((hello.usesSketches || hello.usesSummaries) && this.#gatheredRounds !== null))
+    const { withholds, peerWithholds } = this.session
+    return !withholds && !peerWithholds && (this.#watched?.size !== 0 || this.#isGathering)
+  }
+
+  get #usesSketch(): boolean {
+    return this.session.signed?.bothKnowSketches === true
+  }
+
+  get #isGathering(): boolean {
+    return !this.#hasGathered && (this.#usesSketch || this.summaries.areUsed)
   }
 
   /** Call when an author leaves the log. */
@@ -122,10 +133,16 @@ export class DigestComparison {
     this.#watched?.delete(author)
   }
 
-  /** Takes the peer's digests. It has sent its changes before, so unknown authors do not matter. */
+  /**
+   * Takes the peer's digests. It has sent its changes before, so unknown authors do not matter.
+   *
+   * @throws GossipError `ERR_FRAME` for symbols that are not due.
+   */
   take({ digests, sums, tally }: AuthorDigests): void {
-    if (sums === undefined) this.#takeAll(Object.entries(digests))
-    else this.sketch.take({ sums, tally })
+    this.#takeAll(Object.entries(digests))
+    if (sums === undefined) return
+    must(this.#usesSketch, 'sums')
+    this.sketch.take({ sums, tally })
   }
 
   #takeCompared({ equal, differing }: Outcome<Stated>): void {
@@ -148,52 +165,46 @@ export class DigestComparison {
 
   /** The next message. Call it when the session has nothing else to send. */
   next(now: number): Frame | null {
-    const { session, session: { sender, hello } } = this
+    const { session, session: { sender } } = this
     const sketched = this.sketch.takeUnsent()
     if (sketched !== undefined) return { digests: {}, ...sketched }
     const isIdle = session.serving && (!session.sends || sender.isServed) && sender.barrier?.hasFrames !== true
-    if (!isIdle || session.withholds || session.peerWithholds || this.sketch.isWaiting) return null
+    if (!isIdle || session.withholds || session.peerWithholds) return null
+    if (this.sketch.isWaiting || this.summaries.awaits('digests')) return null
     const isDue = now >= (this.#roundAt ?? now)
-    if (this.#gathered !== null) return this.#answerSummary(this.#gathered)
-    if ((hello.usesSketches || hello.usesSummaries) && this.#gatheredRounds !== null)
-      return isDue ? this.#gather(now, this.#gatheredRounds + 1) : null
+    if (this.#isGathering) return this.#gather(now, isDue)
     if (isDue && this.#stating.length + this.#asking.length === 0) this.#round(now)
     if (this.#stating.length > 0) return { digests: Object.fromEntries(this.#stating.splice(0, digestsMax)) }
     return this.#asking.length === 0 ? null : { w: Object.fromEntries(this.#asking.splice(0, digestsMax)) }
   }
 
-  /** Does one of the first rounds. After the last of them, begins the sketch of their digests. */
-  #gather(now: number, rounds: number): Frame | null {
-    this.#idleAt ??= now
-    if (this.awaitsCatchUp(now - this.#idleAt)) return null
+  /** Does one of the first rounds if it is due. After the last of them, begins to compare their digests. */
+  #gather(now: number, isDue: boolean): Frame | null {
+    this.#catchUp.note(now)
+    if (!isDue || this.awaitsCatchUp(now)) return null
     this.#round(now)
-    const isLast = rounds >= (this.#isComputing ? sketchRoundMax : sketchRoundMin)
-    this.#gatheredRounds = isLast ? null : rounds
-    if (!isLast) return null
+    // A follow graph brings its authors hop by hop. After each hop, the count begins again.
+    const hasGrown = this.#newAuthors > fewSymbols && this.#catchUp.canWait(now)
+    this.#gatheredRounds = hasGrown ? 1 : this.#gatheredRounds + 1
+    this.#hasGathered = this.#gatheredRounds >= (this.#isComputing ? sketchRoundMax : sketchRoundMin)
+    return this.#hasGathered ? this.#compareGathered(now) : null
+  }
+
+  private awaitsCatchUp(now: number): boolean {
+    return this.#catchUp.isUnderWay && this.#catchUp.canWait(now)
+  }
+
+  #compareGathered(now: number): Frame | null {
     // A later round may have stated an author again.
     const items = [...new Map(this.#stating.splice(0))]
-    if (this.session.hello.usesSummaries) this.#gathered = items
-    else this.sketch.begin(items, ([key, digest]) => `${key} ${digest}\n`)
-    return this.next(now)
-  }
-
-  #answerSummary(items: Stated[]): Frame | null {
-    if (this.theirSummary === null) return null
-    const hash = summaryOf(items)
-    this.#gathered = null
-    if (hash === this.theirSummary) this.#takeAll(items)
-    else this.#stating = items
-    return { summary: ['digests', hash] }
-  }
-
-  /**
-   * Whether the first round waits for the peer's catch-up. An author whose changes arrive between
-   * two rounds is not quiet at this end only, so the sketches would differ, and more be
-   * sent. A peer that never claims cannot put the comparison off for longer than `timeoutMs`.
-   */
-  private awaitsCatchUp(waitedMs: number): boolean {
-    const { receives, peer, replica: { limits } } = this.session
-    return receives && peer?.claimed !== true && waitedMs < limits.timeoutMs
+    if (this.#usesSketch) {
+      this.sketch.begin(items, ([key, digest]) => `${key} ${digest}\n`)
+      return this.next(now)
+    }
+    return this.summaries.compare('digests', items, (isEqual) => {
+      if (isEqual) this.#takeAll(items)
+      else this.#stating = items
+    })
   }
 
   /** The later horizon wins. If the peer's clock is far ahead, only cells that never expire are compared. */
@@ -220,6 +231,7 @@ export class DigestComparison {
     const { peer, replica, repeats } = this.session
     this.#roundAt = now + roundShare * replica.limits.pingMs
     this.#isComputing = false
+    this.#newAuthors = 0
     this.spreadChanges()
     const watched = this.#watched ??= new Set((peer ?? replica.log).everyAuthor())
     for (const author of watched) if (this.#isSettled(author, now)) watched.delete(author)
@@ -236,6 +248,7 @@ export class DigestComparison {
     if (unconfirmed?.of(author) !== undefined) return false
     const compared = this.#comparedOf(author)
     const hasPaused = author.held.seen === compared.top && !sender.backlog.heldBack.has(author)
+    if (compared.top < 0) this.#newAuthors += 1
     compared.top = author.held.seen
     return this.#compareAll(author, compared, hasPaused, now)
   }

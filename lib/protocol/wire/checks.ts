@@ -71,3 +71,8 @@ export function isHex(text: unknown, digits: number): text is string {
 export function isFields(value: unknown): value is Fields {
   return isObject(value) && !Array.isArray(value)
 }
+
+/** Whether a value is base64 of whole groups of three bytes, which need no padding. */
+export function isBase64(text: unknown): text is string {
+  return typeof text === 'string' && text.length % 4 === 0 && !/[^A-Za-z0-9+/]/.test(text)
+}
