@@ -7,17 +7,19 @@ import { warn } from './warn.js'
 
 type Process = Partial<Record<'on' | 'off', (event: string, listener: () => void) => unknown>>
 
+type Explain = () => string | null
+
 /** One entry for each pending call. All share one listener, because Node warns of more than ten. */
-const pending = /* @__PURE__ */ new Set<{ explain: { deref(): (() => string | null) | undefined }; text: string }>()
+const pending = /* @__PURE__ */ new Set<{ explain: { deref(): Explain | undefined }; textIfCollected: string | null }>()
 
 /**
  * Warns with the result of `explain`, unless it is null, if the process runs out of work. Returns a
  * function that cancels this. A host in virtual time has no work in the process, and so never warns.
  *
- * Only that function holds `explain`, so a dropped host can be collected. The warning is then `text`.
+ * Only the returned function holds `explain`, so that a dropped host can be garbage-collected.
  */
-export function warnBeforeExit(time: Time, explain: () => string | null, text: string): () => void {
-  const entry = { explain: typeof WeakRef === 'function' ? new WeakRef(explain) : { deref: () => explain }, text }
+export function warnBeforeExit(time: Time, explain: Explain, textIfCollected: string | null): () => void {
+  const entry = { explain: typeof WeakRef === 'function' ? new WeakRef(explain) : { deref: () => explain }, textIfCollected }
   if (time === realTime && pending.add(entry).size === 1) listen('on')
   const cancel = (): void => {
     if (pending.delete(entry) && pending.size === 0) listen('off')
@@ -26,9 +28,11 @@ export function warnBeforeExit(time: Time, explain: () => string | null, text: s
 }
 
 function warnOfAll(): void {
-  const texts = new Set([...pending].flatMap(({ explain, text }) => (explain.deref() ?? (() => text))() ?? []))
+  // `explain` may call a listener that begins another wait.
+  const entries = [...pending]
   pending.clear()
   listen('off')
+  const texts = new Set(entries.flatMap(({ explain, textIfCollected }) => (explain.deref() ?? (() => textIfCollected))() ?? []))
   for (const text of texts) warn(`The process is exiting, although ${text}`)
 }
 

@@ -17,6 +17,8 @@ export type WaitOptions<Result> = {
   pollMs?: number | undefined
   /** Names the call and says why it waits, for a warning if the process exits meanwhile. */
   explain?: (() => string) | undefined
+  /** Stands for this wait in `reviewOne`. */
+  key?: object | undefined
   /** Called in the turn in which the wait ends. */
   onEnd?: (() => void) | undefined
 }
@@ -28,7 +30,7 @@ const droppedText = 'a call such as ready() or settled() is still waiting, and i
 
 /** The pending waits of one owner. The owner calls `review` when a condition may have changed. */
 export class Waiters {
-  readonly #waits = new Set<Wait>()
+  readonly #waits = new Map<object, Wait>()
 
   constructor(private readonly time: Time) {}
 
@@ -46,7 +48,7 @@ export class Waiters {
    * ran.
    */
   waitUntil<Result>(condition: () => Result | false, options: WaitOptions<Result>): Promise<Result> {
-    const { timeoutMs, onTimeout, signal, pollMs, explain, onEnd } = options
+    const { timeoutMs, onTimeout, signal, pollMs, explain, onEnd, key = {} } = options
     return new Promise((resolve, reject) => {
       signal?.throwIfAborted()
       let isRunning = false
@@ -56,7 +58,7 @@ export class Waiters {
       let cancelWarning: (() => void) | undefined
       const finish = (): void => {
         if (isRunning || settle === undefined) return
-        this.#waits.delete(wait)
+        this.#waits.delete(key)
         cancelTimeout?.()
         cancelPoll?.()
         cancelWarning?.()
@@ -90,9 +92,9 @@ export class Waiters {
         }
       }
       const cancelAbort = onAbort(signal, () => wait.reject(signal?.reason))
-      this.#waits.add(wait)
+      this.#waits.set(key, wait)
       wait.check()
-      if (!this.#waits.has(wait)) return
+      if (!this.#waits.has(key)) return
       if (timeoutMs !== undefined) cancelTimeout = this.time.after(timeoutMs, () => run(onTimeout, true))
       else if (explain !== undefined) cancelWarning = warnBeforeExit(this.time, explain, droppedText)
       if (pollMs !== undefined) poll(pollMs)
@@ -103,12 +105,17 @@ export class Waiters {
   review(): void {
     if (this.#waits.size === 0) return
     // A condition may end other waits, or start new ones.
-    for (const wait of [...this.#waits]) if (this.#waits.has(wait)) wait.check()
+    for (const key of [...this.#waits.keys()]) this.reviewOne(key)
+  }
+
+  /** Checks the condition of one wait, if that is still pending. */
+  reviewOne(key: object): void {
+    this.#waits.get(key)?.check()
   }
 
   /** Rejects all pending waits. */
   rejectAll(reason: unknown): void {
-    for (const wait of [...this.#waits]) wait.reject(reason)
+    for (const wait of [...this.#waits.values()]) wait.reject(reason)
   }
 }
 

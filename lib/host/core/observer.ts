@@ -12,6 +12,7 @@ export function observerOf(core: Core): GossipListener {
   return {
     change: (change) => {
       for (const subscriber of core.subscribers) subscriber.change?.(change)
+      core.lostWrites.changed()
     },
     expire: (name) => {
       for (const subscriber of core.subscribers) subscriber.expire?.(name)
@@ -21,7 +22,7 @@ export function observerOf(core: Core): GossipListener {
       const { host } = session.peer as { host: string }
       const { expected, id, host: named } = session.options
       core.lastFailure.connected(session)
-      core.streams.lostWrites.connected(session)
+      core.lostWrites.connected(session)
       core.readiness?.connected(session)
       if (expected) core.expectByStream(host, named === null ? id : null)
       else if (core.coherence.named.has(host)) core.expectPeer(host)
@@ -35,13 +36,14 @@ export function observerOf(core: Core): GossipListener {
     },
     disconnect: (session, error) => {
       const host = session.peer?.host
-      core.streams.lostWrites.ended(session, error)
+      core.lostWrites.ended(session, error)
       if (host !== undefined) core.coherence.disconnected(host, session, core.replica.sessions)
       if (error !== null && session.options.isAwaited !== false) core.lastFailure.note(error, session.options.id)
       const { newest } = core.replica.sessions
       core.membership?.detach(session)
       if (host !== undefined) core.reviewPeers(host, session.peer)
       else core.ackWaiter?.endedUnnamed()
+      if (host === undefined) core.lostWrites.reviewExit()
       core.gracefulClose?.review(session)
       if (host !== undefined && !session.isHidden) core.notify('disconnect', core.peer(session), error)
       if (host === undefined && error !== null) core.notify('error', error)

@@ -8,7 +8,6 @@ import type { SessionOptions } from '../../protocol/sync/session.js'
 import { withoutRequest } from '../../protocol/wire/ascii-escape.js'
 import { parseBodies } from '../../protocol/wire/unparsed-json.js'
 import { SessionStream, type Trace } from '../stream/session-stream.js'
-import { LostWrites } from '../waits/lost-writes.js'
 import type { Core } from './core.js'
 import type { Debug } from './options.js'
 import { addTraffic, peerOf, traffic, type PeerView, type Traffic } from './peer-view.js'
@@ -27,7 +26,6 @@ export class Streams {
   private readonly open = new Map<Session, StreamEnds & { stream: SessionStream }>()
   /** Resolves once `close` was called and no stream is left. */
   readonly idle: Promise<void>
-  readonly lostWrites: LostWrites
   /** The traffic of streams that have ended. */
   readonly #past = traffic()
   readonly #wakeQueue: WakeQueue
@@ -36,7 +34,6 @@ export class Streams {
   #onIdle = (): void => {}
 
   constructor(private readonly core: Core, private readonly debug: Debug | null) {
-    this.lostWrites = new LostWrites(core)
     this.#wakeQueue = new WakeQueue(core.time)
     this.idle = new Promise((resolve) => {
       this.#onIdle = resolve

@@ -283,8 +283,8 @@ export class Membership implements MemberDoubts {
     if (sessions.some(({ heartbeat }) => !heartbeat.silent)) return
     for (const session of sessions) session.close('timeout')
     this.node?.onRemoved(host, status.uris)
-    const isNamed = named.has(host)
-    core.forget(host)
+    const isNamed = named.delete(host)
+    core.forgetPeer(host)
     if (isNamed) named.add(host)
   }
 }

@@ -2,8 +2,7 @@
  * Closes all sessions of a host. It sends each peer what it lacks, requests an acknowledgement, and
  * sends a bye after the answer or a timeout.
  *
- * At the end, it reports the hosts that have not acknowledged all local writes, and whether those
- * writes are lost. `LostWrites` tells the user.
+ * At the end, it reports which hosts have acknowledged all local writes. `LostWrites` judges that.
  */
 import type { Change } from '../../protocol/log/change.js'
 import { isLasting } from '../../protocol/log/transient.js'
@@ -21,8 +20,17 @@ const byeShare = 1 / 4
 /** Nothing reports that an acknowledgement has left after its wait for the journal, so that is polled. */
 const pollMs = 10
 
-/** Set if no other copy of the local writes exists. Says what is known about the cause, for one host. */
-export type Loss = (host: string) => { cause: string; error: Error | null | undefined }
+export type CloseOutcome = {
+  /** The connected or expected hosts that have not acknowledged all local writes. */
+  missing: string[]
+  /** The peers whose acknowledgements can be believed. */
+  holders: (Peer | null | undefined)[]
+  /** Whether the loss of a write deserves a warning. */
+  matters: Counts
+  /** Says in a sentence why a host has not acknowledged. */
+  causeOf: (host: string) => string
+  failureOf: LastDials['failureOf']
+}
 
 /** The last dials of a closing node. */
 export interface LastDials {
@@ -62,7 +70,6 @@ export function hasWrites({ log, own }: Replica, peers: Iterable<Peer | null | u
 export class GracefulClose {
   #dials: LastDials | null = null
   #isOverdue = false
-  /** Whether the loss of a write deserves a warning. */
   #matters: Counts = isLasting
   #isHandedOver: (() => boolean) | null = null
   /** The sessions that are still open; null before `begin`, and after the last has closed. */
@@ -72,7 +79,7 @@ export class GracefulClose {
    * unknown.
    */
   private readonly peers = new Map<string, Peer | null | undefined>()
-  /** The peers that want no writes of this host, each with the cause. They are reported if the writes reached no host. */
+  /** The peers that take no writes, each with the cause. They count if no host has the writes. */
   readonly #unwilling = new Map<string, string>()
   /** The peers that have dropped a write as expired, although their vectors may cover it. */
   readonly #dropping = new Set<Peer | null | undefined>()
@@ -83,8 +90,8 @@ export class GracefulClose {
     private readonly replica: Replica,
     private readonly time: Time,
     private readonly leave: boolean,
-    /** Called once after the last session has closed, with the hosts that have not acknowledged all local writes. */
-    private readonly onDone: (missing: string[], loss: Loss | null) => void
+    /** Called once after the last session has closed. */
+    private readonly onDone: (outcome: CloseOutcome) => void
   ) {}
 
   /**
@@ -194,16 +201,14 @@ export class GracefulClose {
     this.#cancel()
     this.#cancelPoll?.()
     const missing = [...peers].filter(([, peer]) => !this.#holds(peer)).map(([host]) => host)
-    const hosts = missing.length < peers.size ? missing : [...new Set([...missing, ...this.#unwilling.keys()])]
-    this.onDone(hosts, this.#isLost() ? (host) => ({ cause: this.#causeOf(host), error: this.#dials?.failureOf(host) }) : null)
+    this.onDone({
+      missing: missing.length < peers.size ? missing : [...new Set([...missing, ...this.#unwilling.keys()])],
+      holders: [...peers.values(), this.replica.sessions.bestGone].filter((peer) => !this.#dropping.has(peer)),
+      matters: this.#matters,
+      causeOf: (host) => this.#causeOf(host),
+      failureOf: (host) => this.#dials?.failureOf(host)
+    })
     this.#dials?.stop()
-  }
-
-  /** Whether neither the journal nor a peer has the local writes. */
-  #isLost(): boolean {
-    const { writer, sessions: { bestGone } } = this.replica
-    const holders = [...this.peers.values(), bestGone].filter((peer) => !this.#dropping.has(peer))
-    return writer?.failure !== null && !hasWrites(this.replica, holders, this.#matters)
   }
 
   #causeOf(host: string): string {

@@ -1,19 +1,17 @@
 /**
- * Tells the user of writes that end with their host: at `close`, or when the process exits without
- * that call. The event `undelivered` names the peers. Without a listener, a warning names them.
+ * Decides whether writes are lost when their host ends, at `close` or at the process's exit, and
+ * tells the user. A stream may lead to a server or to a visitor, and nothing here guesses which.
  *
- * A stream may lead to a server or to a visitor, and nothing here guesses which. A write is meant for
- * a peer that is connected, and for one that is not
- *
- * - if the program has named it, by `id`, `host` or `expect`, or dials it through a node,
- * - if the program has called `ready`, or
- * - if a dial has found no server.
- *
- * It is not meant for a peer from which the program keeps it, by `send: false` or `authorize`.
+ * 1. A write is *meant* for the connected peers. It is meant for a peer that is away only if the
+ *    program has said so: by `id`, `host` or `expect`, by dialling through a node, or by calling
+ *    `ready`; or if a dial was refused.
+ * 2. It is not meant for a peer from which the program keeps it, by `send: false` or `authorize`.
+ * 3. It is *lost* if it was meant for a peer, and neither a journal nor any peer has it.
+ * 4. The event `undelivered` names the peers. Without a listener, a warning names them.
  */
 import { warnBeforeExit } from '../../base/before-exit.js'
 import { isServerMissing } from '../../base/failure-warnings.js'
-import { withoutUserAndQuery } from '../../base/redact-address.js'
+import { LazyMap } from '../../base/lazy.js'
 import { realTime } from '../../base/time.js'
 import { warn } from '../../base/warn.js'
 import { isLasting } from '../../protocol/log/transient.js'
@@ -21,160 +19,188 @@ import { lastWrites, type Counts } from '../../protocol/sync/holding.js'
 import type { Peer } from '../../protocol/sync/peer.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Core } from '../core/core.js'
-import { hasWrites, type Loss } from './graceful-close.js'
-import { failureText } from './last-failure.js'
+import { hasWrites, type CloseOutcome } from './graceful-close.js'
+import { lossAtClose, lossAtExit, unknownPeer, type Loss } from './loss-warnings.js'
 
-const visitorAdvice = ' If that peer was only a visitor, pass `expected: false` to createStream.'
+/** Peers come and go without end, and a filter may have to read the whole log. */
+const rememberedMax = 100
 
-/** Stands for a peer that never said its name, on a stream without an `id`. */
-const unnamed = 'the peer'
+/** Which writes an ended stream was to send. With a filter, `peer` shows which have arrived. */
+type Sent = 'all' | 'none' | { canRead: Counts; peer: Peer }
 
-/** A warning names at most this many peers. */
-const namedMax = 5
+/** A peer's host name, or else its stream's `id`. */
+type Recipient = readonly [name: string, sent: Sent]
 
 /** The hosts of this process that have begun to close in the current turn; null if none has. */
 let closingNow: Set<string> | null = null
 
 export class LostWrites {
-  /** The last peer that the program has named or dialled, but that has closed with `leave`, or has never greeted. */
-  #missed: string | null = null
-  /** The last other peer that has gone. It counts once `ready` was called. */
-  #other: string | null = null
-  /** For each peer whose stream did not carry all changes: those that it did carry. */
-  #filters: WeakMap<Peer, Counts | null> | null = null
-  /** Whether an expected peer was sent all changes. A filtered stream may then be only the second one to that peer. */
-  #hasSentAll = false
-  #isWatching = false
+  /** What each expected host was sent. A host without an entry is meant to get all. */
+  readonly #sent = new LazyMap<string, Sent>()
+  /** The peers of rule 1 that no wait includes, such as one that has never greeted. */
+  readonly #unreached = new LazyMap<string, Sent>()
+  /** The last peer of a stream without an `id`. It counts once the program has called `ready`. */
+  #lastPeer: Recipient | null = null
   #cancelWarning: (() => void) | null = null
 
   constructor(private readonly core: Core) {}
 
-  /** The peer for which the local writes were meant, although it is not expected; null if there is none. */
-  private meantFor(): string | null {
-    return this.#missed ?? (this.core.readiness === null ? null : this.#other)
-  }
-
-  /** Call when a session's peer has identified itself. */
-  connected({ options }: Session): void {
-    if (options.expected) this.#missed = this.#other = null
+  /** Call when a peer has identified itself. An expected one succeeds those that have gone. */
+  connected({ peer, options }: Session): void {
+    if (peer === null || !options.send) return
+    this.#sent.delete(peer.host)
+    if (!options.expected) return
+    this.#unreached.clear()
+    this.#lastPeer = null
   }
 
   /** Call when a session has ended, before a `leave` makes its peer unexpected. */
   ended(session: Session, error: Error | null): void {
-    const [{ core }, { peer, peerName, options, left, canConfirm }] = [this, session]
-    if (!canConfirm) return this.#noteFilter(session)
-    const name = peerName ?? unnamed
-    this.#hasSentAll ||= peer !== null && core.expects(name)
-    if (left && core.expects(name)) this.#missed = name
-    if (options.isAwaited !== true) return
-    this.watchExit()
-    if (core.expects(name)) return
-    if (peer === null && (options.expected || isServerMissing(error) || isServerMissing(error?.cause))) this.#missed = name
-    else if (!options.expected && (peer === null || !core.isClosed)) this.#other = name
+    const { core } = this
+    const { peer, options, withholds } = session
+    const [name, sent] = [session.peerName ?? unknownPeer, sentBy(session)]
+    // `GracefulClose` reports on its own peers, unless a filter keeps them from confirming.
+    if (core.isClosed && peer !== null && (!withholds || session.isAckAnswered)) return
+    if (core.expects(name)) {
+      if (!core.isClosed) this.#noteSent(name, sent, peer !== null)
+      if (session.sends && (session.left || (core.isClosed && withholds))) remember(this.#unreached, name, sent)
+    } else if (options.isAwaited === true && session.sends && !core.coherence.hasHostFor(options.id)) {
+      const isRefused = isServerMissing(error) || isServerMissing(error?.cause)
+      if (peer === null && (options.expected || isRefused)) remember(this.#unreached, name, sent)
+      else if (!options.expected) this.#lastPeer = [name, sent]
+    }
   }
 
-  /** Call when `close` begins. The result takes its outcome, and calls `onTold` once the user can know it. */
-  beginClose(absent: ReadonlyMap<string, Peer | null>, onTold: () => void): (missing: string[], loss: Loss | null) => void {
+  /** A failed redial changes nothing, and neither does the receiving one of two one-way streams. */
+  #noteSent(host: string, sent: Sent, hasGreeted: boolean): void {
+    if (this.core.replica.sessions.with(host).some(({ canConfirm }) => canConfirm)) return
+    if ((hasGreeted && sent !== 'none') || (this.#sent.get(host) ?? 'none') === 'none') remember(this.#sent, host, sent)
+  }
+
+  /** Call when the program says that it no longer waits for a host. */
+  forget(host: string): void {
+    this.#unreached.delete(host)
+    if (this.#lastPeer?.[0] === host) this.#lastPeer = null
+    this.reviewExit()
+  }
+
+  /** Call when `close` begins. The result takes its outcome, and calls `onTold` after rule 4. */
+  beginClose(onTold: () => void): (outcome: CloseOutcome) => void {
     const { core } = this
+    this.reviewExit()
     if (closingNow === null) void Promise.resolve().then(() => (closingNow = null))
-    // A program that closes both ends in one go expects neither to take more writes.
     const together = (closingNow ??= new Set()).add(core.host)
-    return (missing, loss) => {
-      const meant = loss === null || missing.length > 0 ? missing : [this.meantFor() ?? []].flat()
-      const hosts = meant.filter((host) => this.#isOwed(absent.get(host)))
-      core.ackWaiter?.close(hosts.length === 0)
-      if (hosts.length === 0 || this.#emit(hosts) || loss === null) return onTold()
-      const report = (): void => {
-        const others = hosts.filter((one) => !together.has(one))
-        if (others[0] === undefined) return onTold()
-        const { cause, error } = loss(others[0])
-        const advice = 'To keep such writes, use a journal, or close only after a peer has confirmed them in settled(). ' +
-          'To handle the loss yourself, listen for the event undelivered.'
-        const problem = `"${core.host}" has closed before ${peersText(others)} confirmed its latest writes, so they may be lost.`
-        warn(this.#textOf(others, `${problem} ${cause}`, advice, error))
-        // Node prints a warning in a later tick, and `process.exit()` often follows `await close()`.
+    return ({ missing, holders, matters, causeOf, failureOf }) => {
+      const isKept = this.#isKept(holders, matters)
+      const peers = this.#undelivered(missing, isKept)
+      const [first] = peers
+      core.ackWaiter?.close(missing.length + peers.length === 0)
+      if (first === undefined || this.#emit(peers) || isKept) return onTold()
+      const text = lossAtClose(this.#lossOf(peers, failureOf(first)), causeOf(first))
+      const tell = (): void => {
+        // A program that closes both ends in one turn expects neither to take more writes.
+        if (peers.every((one) => together.has(one))) return onTold()
+        warn(text)
+        // Node prints a warning in a later tick, and `process.exit()` often follows `close()`.
         if (core.time === realTime) realTime.soon(onTold)
         else onTold()
       }
-      // The program may still close the other ends in this turn.
-      if (closingNow === together) void Promise.resolve().then(report)
-      else report()
+      if (closingNow === together) void Promise.resolve().then(tell)
+      else tell()
     }
   }
 
-  /** Call when writes may have come to be meant for a peer that is away. */
-  watchExit(): void {
-    if (this.core.time !== realTime) return
-    if (!this.#isWatching) {
-      this.#isWatching = true
-      this.core.attach({ change: () => this.#cancelWarning === null && this.#review(), close: () => this.#review() })
-    }
-    // By then the peer of an ended session is absent, or no longer expected.
-    realTime.soon(() => this.#review())
+  /** Call after each change. */
+  changed(): void {
+    if (this.#cancelWarning === null) this.reviewExit()
   }
 
-  #noteFilter({ peer, options: { send }, permit, withholds }: Session): void {
-    if (peer === null || (send && !withholds)) return
-    this.#filters ??= new WeakMap()
-    this.#filters.set(peer, send && permit !== null ? permit.canRead.bind(permit) : null)
-  }
-
-  /** The changes that a peer was to get: null for none, and undefined for all. */
-  #filterOf(peer: Peer | null | undefined): Counts | null | undefined {
-    return peer == null || this.#hasSentAll ? undefined : this.#filters?.get(peer)
-  }
-
-  /** False if the peer's last stream had a filter, and the peer has the last write that passes it. */
-  #isOwed(peer: Peer | null | undefined): boolean {
-    const passes = this.#filterOf(peer)
-    if (passes == null) return passes === undefined
-    const { log, own } = this.core.replica
-    const writes = lastWrites(log.livesOf(own.host), (change) => isLasting(change) && passes(change))
-    return [...writes].some(([author, seq]) => peer?.covers(author, seq) !== true)
-  }
-
-  /** Emits the event, and returns whether it had a listener. */
-  #emit(hosts: string[]): boolean {
-    const isHeard = this.core.isHeard('undelivered')
-    this.core.notify('undelivered', hosts)
-    return isHeard
-  }
-
-  /** The peers that would lack the writes if the process exited now. It may run at each write, so it calls no filter. */
-  #missingAtExit(): string[] {
-    const { core, core: { replica, replica: { sessions, sessions: { absent } } } } = this
-    // An open stream keeps the process alive.
-    if (core.isClosed || sessions.size > 0 || replica.writer?.failure === null) return []
-    const away = [...absent.keys()].filter((host) => this.#filterOf(absent.get(host)) === undefined)
-    const other = absent.size === 0 ? this.meantFor() : null
-    const hosts = other === null ? away : [other]
-    return hosts.length === 0 || hasWrites(replica, [sessions.bestGone]) ? [] : hosts
-  }
-
-  #review(): void {
-    const hosts = this.#missingAtExit()
+  /** Plans or cancels the check at the exit. It runs often, so it calls no filter. */
+  reviewExit(): void {
     this.#cancelWarning?.()
-    this.#cancelWarning = hosts.length === 0 ? null : warnBeforeExit(realTime, () => this.#atExit(), this.#exitText(hosts))
+    this.#cancelWarning = null
+    if (!this.#canLoseAtExit()) return
+    const peer = this.#firstUnfiltered()
+    const textIfCollected = peer === undefined ? null : lossAtExit(this.#lossOf([peer]))
+    this.#cancelWarning = warnBeforeExit(realTime, this.#atExit.bind(this), textIfCollected)
+  }
+
+  /** An open stream keeps the process alive, and a host in virtual time has no process. */
+  #canLoseAtExit(): boolean {
+    const { core, core: { replica: { sessions } } } = this
+    if (sessions.size > 0 || core.isClosed || core.time !== realTime) return false
+    return (sessions.absent.size + this.#unreached.size > 0 || this.#readyPeer !== null) && !this.#isKept([sessions.bestGone])
   }
 
   #atExit(): string | null {
-    const hosts = this.#missingAtExit()
+    const { ackWaiter, replica: { sessions: { absent } } } = this.core
+    if (!this.#canLoseAtExit() || this.#isKept(absent.values())) return null
+    const peers = this.#undelivered([...absent.keys()], false)
     // A pending call of `settled` prints its own warning.
-    return hosts.length === 0 || this.#emit(hosts) || this.core.ackWaiter?.isWaiting === true ? null : this.#exitText(hosts)
+    return peers.length === 0 || this.#emit(peers) || ackWaiter?.isWaiting === true ? null : lossAtExit(this.#lossOf(peers))
   }
 
-  #exitText(hosts: readonly string[]): string {
-    const problem = `the latest writes of "${this.core.host}" may be lost: the connection to ${peersText(hosts)} is down.`
-    return this.#textOf(hosts, problem, 'Connect, and await settled() before the process ends.')
+  /**
+   * Rules 1 and 2. `missing` are the connected or expected hosts that have not confirmed. The other
+   * peers may be the same ones under other names, so they are named only if a loss would be silent.
+   */
+  #undelivered(missing: readonly string[], isKept: boolean): string[] {
+    const hosts = missing.filter((host) => this.#isOwed(this.#sent.get(host) ?? 'all'))
+    if (hosts.length > 0 || isKept) return hosts
+    return this.meantFor().filter(([, sent]) => this.#isOwed(sent)).map(([name]) => name)
   }
 
-  #textOf(hosts: readonly string[], problem: string, advice: string, error?: Error | null): string {
-    const failure = failureText(error ?? this.core.lastFailure.watch()())
-    return `${problem}${failure} ${advice}${this.#missed === null && hosts[0] === this.#other ? visitorAdvice : ''}`
+  /** The peers for which the writes are meant, although no wait includes them. */
+  private meantFor(): Recipient[] {
+    return this.#unreached.size > 0 || this.#readyPeer === null ? [...this.#unreached] : [this.#readyPeer]
+  }
+
+  get #readyPeer(): Recipient | null {
+    return this.core.readiness === null ? null : this.#lastPeer
+  }
+
+  #firstUnfiltered(): string | undefined {
+    for (const host of this.core.replica.sessions.absent.keys()) if ((this.#sent.get(host) ?? 'all') === 'all') return host
+    return this.meantFor().find(([, sent]) => sent === 'all')?.[0]
+  }
+
+  /** Rule 2. A filtered peer is owed nothing if it has the last write that it may read. */
+  #isOwed(sent: Sent): boolean {
+    if (typeof sent === 'string') return sent === 'all'
+    const { log, own } = this.core.replica
+    const writes = lastWrites(log.livesOf(own.host), (change) => isLasting(change) && sent.canRead(change))
+    return [...writes].some(([author, seq]) => !sent.peer.covers(author, seq))
+  }
+
+  /** Rule 3: whether the journal or one of these peers has the writes that matter. */
+  #isKept(holders: Iterable<Peer | null | undefined>, matters?: Counts): boolean {
+    const { replica } = this.core
+    return replica.writer?.failure === null || hasWrites(replica, holders, matters)
+  }
+
+  /** Emits the event, and returns whether it had a listener. A `once` is gone afterwards. */
+  #emit(peers: readonly string[]): boolean {
+    const isHeard = this.core.isHeard('undelivered')
+    this.core.notify('undelivered', [...peers])
+    return isHeard
+  }
+
+  #lossOf(peers: readonly string[], failure?: Error | null): Loss {
+    const { host, coherence, lastFailure } = this.core
+    const canBeVisitor = (name: string): boolean =>
+      coherence.isExpectedById(name) || (name === this.#readyPeer?.[0] && !this.#unreached.has(name))
+    return { host, peers, failure: failure ?? lastFailure.watch()(), canBeVisitors: peers.every(canBeVisitor) }
   }
 }
 
-function peersText(hosts: readonly string[]): string {
-  const names = hosts.slice(0, namedMax).map((host) => (host === unnamed ? 'its peer' : `peer "${withoutUserAndQuery(host)}"`))
-  return [...names, ...hosts.length > namedMax ? [`${hosts.length - namedMax} more`] : []].join(' and ')
+function sentBy({ peer, permit, withholds, options }: Session): Sent {
+  if (!options.send) return 'none'
+  return withholds && peer !== null && permit !== null ? { canRead: (change) => permit.canRead(change), peer } : 'all'
+}
+
+function remember(byName: LazyMap<string, Sent>, name: string, sent: Sent): void {
+  byName.delete(name)
+  byName.set(name, sent)
+  const [oldest = name] = byName.keys()
+  if (byName.size > rememberedMax) byName.delete(oldest)
 }

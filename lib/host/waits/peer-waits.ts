@@ -1,5 +1,6 @@
 /**
- * Holds the pending calls of `settled`, of `ready` or of `read({ peers })`, and warns if one without a timeout is stuck.
+ * Holds the pending calls of `settled`, of `ready` or of `read({ peers })`, and warns if one
+ * without a timeout is stuck.
  *
  * Each call keeps what it still lacks. An event about one peer updates that peer's entry, and visits
  * no other peer. The text that explains a wait visits all peers, so it is built only when it is due.
@@ -13,9 +14,11 @@ const stuckMs = 10_000
 
 /** One pending call. */
 export interface PeerWait<Result> {
-  /** Returns the result, or false while something is lacking. Throws to reject the call. */
+  /** Set if the call is checked at this interval, because no `review` tells it of its peers. */
+  readonly pollMs?: number
+  /** Returns the result, or false to wait on. Throws to reject the call. */
   check(): Result | false
-  /** Says what is lacking, and why. */
+  /** Says what the call still waits for, and why. */
   explain(): string
   /** Whether the wait may never end. False while it may only be slow. */
   isStuck(): boolean
@@ -43,12 +46,13 @@ export class PeerWaits<Wait extends PeerWait<unknown>> {
     return this.#pending.has(wait)
   }
 
-  /** Resolves with the first result of `wait.check`, which runs in each `review`, and every `pollMs`. */
-  until<Result>(wait: Wait & PeerWait<Result>, timeoutMs: number | undefined, pollMs?: number): Promise<Result> {
+  /** Resolves with the first result of `wait.check`, which runs in each `review`. */
+  until<Result>(wait: Wait & PeerWait<Result>, timeoutMs: number | undefined): Promise<Result> {
     this.#pending.set(wait, null)
     const result = this.#waiters.waitUntil<Result>(() => wait.check() as Result | false, {
       timeoutMs,
-      pollMs,
+      pollMs: wait.pollMs,
+      key: wait,
       onTimeout: () => {
         throw wait.timeoutError(timeoutMs as number)
       },
@@ -69,6 +73,11 @@ export class PeerWaits<Wait extends PeerWait<unknown>> {
     if (update !== undefined) { for (const wait of this.#pending.keys()) update(wait) }
     this.#waiters.review()
     this.#lookLater()
+  }
+
+  /** Checks one call, and visits no other. */
+  reviewOne(wait: Wait): void {
+    this.#waiters.reviewOne(wait)
   }
 
   rejectAll(error: Error): void {
@@ -97,7 +106,7 @@ export class PeerWaits<Wait extends PeerWait<unknown>> {
         return warn(this.#textOf(wait))
       }
       this.#pending.set(wait, isStuck)
-      if (isStuck) this.#lookLater()
+      if (isStuck || wait.pollMs !== undefined) this.#lookLater()
     }
   }
 

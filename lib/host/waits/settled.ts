@@ -103,13 +103,13 @@ export class AckWaiter {
  *
  * 1. It awaits the writes before the call. If those move to a new author, it follows them.
  * 2. It counts hosts, not sessions. A host that has confirmed stays confirmed, even if it leaves.
- * 3. No host is both confirmed and lacking. `update` keeps both sets current, so `check` visits no peer.
+ * 3. `update` keeps the confirmed and the unconfirmed hosts current, so `check` visits no peer.
  */
 class AckWait implements PeerWait<string[]> {
   readonly #awaited: AwaitedWrites<OwnWrites>
   readonly #confirmed = new Set<string>()
   /** The hosts that `'all'` or `'connected'` still waits for. With a number: those that could confirm. */
-  readonly #lacking = new Set<string>()
+  readonly #unconfirmed = new Set<string>()
   /** The hosts that `'connected'` means; null if any host may count. */
   #atCall: ReadonlySet<string> | null = null
   #isKeepingHosts = false
@@ -120,7 +120,7 @@ class AckWait implements PeerWait<string[]> {
     this.#lastFailure = core.lastFailure.watch()
     this.update(null)
     // A joining peer may not have said its name yet.
-    if (peers === 'connected' && core.coherence.joining.size === 0) this.#atCall = new Set(this.#lacking)
+    if (peers === 'connected' && core.coherence.joining.size === 0) this.#atCall = new Set(this.#unconfirmed)
   }
 
   /** Updates the entry of one host, or with null of all. */
@@ -129,7 +129,7 @@ class AckWait implements PeerWait<string[]> {
     const { writes } = this.#awaited
     this.#awaited.followForks()
     if (host !== null && writes === this.#awaited.writes) return this.#updateHost(host)
-    if (!this.#isKeepingHosts) this.#lacking.clear()
+    if (!this.#isKeepingHosts) this.#unconfirmed.clear()
     for (const one of [...coherence.hosts(sessions), ...coherence.joining.keys()]) this.#updateHost(one)
   }
 
@@ -139,22 +139,22 @@ class AckWait implements PeerWait<string[]> {
   }
 
   dropHosts(): void {
-    this.#lacking.clear()
+    this.#unconfirmed.clear()
   }
 
   check(): string[] | false {
     const { peers } = this
     const hasEnough = typeof peers === 'number'
       ? this.#confirmed.size >= peers
-      : this.#lacking.size === 0 && (peers === 'connected' || this.#confirmed.size > 0)
+      : this.#unconfirmed.size === 0 && (peers === 'connected' || this.#confirmed.size > 0)
     return (hasEnough || this.#awaited.writes.isEmpty) && [...this.#confirmed]
   }
 
   /** A host that the user has named or dialled may stay away without a warning. */
   isStuck(): boolean {
     const { coherence, replica: { sessions } } = this.core
-    const isLeftByLabel = (host: string): boolean => sessions.absent.has(host) && coherence.isExpectedByStream(host)
-    if (this.peers === 'all' && this.#lacking.size > 0 && [...this.#lacking].every(isLeftByLabel)) return true
+    const canBeVisitor = (host: string): boolean => sessions.absent.has(host) && coherence.isExpectedByStream(host)
+    if (this.peers === 'all' && this.#unconfirmed.size > 0 && [...this.#unconfirmed].every(canBeVisitor)) return true
     const waiting = this.#waiting()
     return waiting.some(({ obstacles }) => obstacles.current === 'refused') ||
       waiting.length + this.#confirmed.size + coherence.expected.size === 0
@@ -168,7 +168,7 @@ class AckWait implements PeerWait<string[]> {
   timeoutError(timeoutMs: number): Error {
     const { size } = this.#confirmed
     const cause = this.#lastFailure()
-    const needed = typeof this.peers === 'number' ? this.peers : size + this.#lacking.size
+    const needed = typeof this.peers === 'number' ? this.peers : size + this.#unconfirmed.size
     const who = size === 0 ? 'No peer' : `Only ${size} of ${needed} peers`
     const text = size + this.#holdups().length === 0
       ? `No peer is connected, so the write was not confirmed within ${timeoutMs} ms.${failureText(cause)}`
@@ -179,8 +179,8 @@ class AckWait implements PeerWait<string[]> {
   #updateHost(host: string): void {
     if (this.#confirmed.has(host)) return
     if (this.core.replica.sessions.with(host).some((session) => this.#confirms(session))) this.#confirmed.add(host)
-    if (!this.#confirmed.has(host) && this.#isAwaited(host)) this.#lacking.add(host)
-    else if (this.#confirmed.has(host) || !this.#isKeepingHosts) this.#lacking.delete(host)
+    if (!this.#confirmed.has(host) && this.#isAwaited(host)) this.#unconfirmed.add(host)
+    else if (this.#confirmed.has(host) || !this.#isKeepingHosts) this.#unconfirmed.delete(host)
   }
 
   /** Whether a session's peer holds the writes. If none of those is left, the session must be in sync. */
@@ -207,10 +207,10 @@ class AckWait implements PeerWait<string[]> {
     const { coherence, time, replica: { sessions } } = this.core
     const waiting = this.#waiting()
     const ofGreeted = (session: Session, host: string): Holdup | [] =>
-      obstacleOf(session) ?? (this.#lacking.has(host) ? slownessOf(session) : [])
+      obstacleOf(session) ?? (this.#unconfirmed.has(host) ? slownessOf(session) : [])
     return [
       ...waiting.flatMap((session) => (session.peer === null ? [] : ofGreeted(session, session.peer.host))),
-      ...[...this.#lacking].filter((host) => sessions.with(host).length === 0).map((host) =>
+      ...[...this.#unconfirmed].filter((host) => sessions.with(host).length === 0).map((host) =>
         absenceOf(host, coherence, sessions)
       ),
       ...waiting.filter(({ peer }) => peer === null).map((session) => lagOf(session, time.now()))

@@ -11,7 +11,7 @@ import { doubtOf, type Coherence } from '../core/coherence.js'
 export type Holdup = { problem: string; remedy?: string | undefined }
 
 /** A message names at most this many peers. */
-const namedMax = 5
+export const shownPeersMax = 5
 
 /** A peer on a slow line may need this long to say hello. */
 const answerMs = 1_000
@@ -32,8 +32,9 @@ const obstacleTexts: Readonly<Record<Obstacle, string>> = {
 export function absenceOf(host: string, coherence: Coherence, sessions: Sessions): Holdup {
   if (coherence.joining.has(host)) return { problem: `Peer ${shown(host)} is still connecting.` }
   const problem = `Peer ${shown(host)} is not connected.`
-  if (coherence.named.has(host) && !sessions.absent.get(host)) return { problem, remedy: otherNameIn(sessions, coherence) }
-  if (!coherence.isExpectedByStream(host)) return { problem }
+  const hasAnswered = sessions.absent.get(host) != null
+  if (coherence.named.has(host) && !hasAnswered) return { problem, remedy: otherNameIn(sessions, coherence) }
+  if (!coherence.isExpectedByStream(host) || !hasAnswered) return { problem }
   const remedy = 'Connect again, because a peer stays expected after it has left if its stream had an `id` or a `host`. ' +
     'For peers that come and go, pass `expected: false` to createStream, or call `forget` with the name of the peer.'
   return { problem, remedy }
@@ -56,8 +57,8 @@ export function obstacleOf({ name, heartbeat, refusedByPeer, obstacles: { curren
 export function lagOf(session: Session, now: number): Holdup {
   const { name, peer, options: { id, host }, refusals, obstacles: { current } } = session
   if (peer === null) {
-    const label = id ?? host
-    const problem = `Nothing has answered on ${label === null ? 'a stream' : `the stream ${shown(label)}`}.`
+    const stream = id ?? host
+    const problem = `Nothing has answered on ${stream === null ? 'a stream' : `the stream ${shown(stream)}`}.`
     const remedy = now - session.heartbeat.steadyAt < answerMs
       ? 'A new stream may only need more time, if both directions are piped.'
       : 'Check that both directions are piped, with the same codec at both ends.'
@@ -77,9 +78,9 @@ export function lagOf(session: Session, now: number): Holdup {
 /** Joins holdups to sentences. Each remedy is given once. */
 export function textOf(holdups: readonly Holdup[]): string {
   const problems = [...new Set(holdups.map(({ problem }) => problem))]
-  const rest = problems.length > namedMax ? [`See peers() for ${problems.length - namedMax} more.`] : []
+  const rest = problems.length > shownPeersMax ? [`See peers() for ${problems.length - shownPeersMax} more.`] : []
   const remedies = new Set(holdups.flatMap(({ remedy }) => remedy ?? []))
-  return printable([...problems.slice(0, namedMax), ...rest, ...remedies].join(' '), Infinity)
+  return printable([...problems.slice(0, shownPeersMax), ...rest, ...remedies].join(' '), Infinity)
 }
 
 export function slownessOf({ name }: Session): Holdup {

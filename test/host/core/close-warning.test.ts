@@ -6,6 +6,8 @@ import test from 'tape'
 import { createBus, createFlood, createGossip, link, type Store } from '../../../index.js'
 import { Client } from '../../../lib/client/page/client.js'
 import { openLevel } from '../../../lib/entries/level.js'
+import { Process } from '../../rooms/world/process.js'
+import { Wire } from '../../rooms/world/wire.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer, join, storeAt } from '../../support/stores.js'
 import { warningsIn } from '../../support/warnings.js'
@@ -206,20 +208,100 @@ for (const [when, visit] of Object.entries(visits)) {
   })
 }
 
-for (const [name, count] of [['private', 0], ['shared', 1]] as const) {
-  test(`warns ${count} times of a ${name} write after a filtered peer has gone`, async (t) => {
-    const [clock, warnings] = [new Clock(), warningsIn(t)]
-    const store = storeAt(clock, 'client', { authorize: () => ({ read: (what) => what.name === 'shared' }) })
-    const cut = link(store, storeAt(clock, 'server'))
-    for (const one of ['private', 'shared']) store.counter(one).increment()
-    clock.run(1_000)
-    cut()
-    clock.run(10)
-    store.counter(name).increment()
-    await close(clock, store)
-    t.equal(warnings.length, count)
+for (const name of ['private', 'shared']) {
+  for (const ending of ['cut', 'stall'] as const) {
+    test(`${name === 'shared' ? 'warns' : 'says nothing'} of a ${name} write after a ${ending} of a filtered stream`, async (t) => {
+      for (const id of ['uplink', undefined]) {
+        const [clock, warnings] = [new Clock(), warningsIn(t)]
+        const store = storeAt(clock, 'client', { authorize: () => ({ read: (what) => what.name.startsWith('shared') }) })
+        const endOf = (one: Store, given?: string) => ({
+          name: one.host,
+          process: new Process(clock),
+          stream: one.createStream(given)
+        })
+        const wire = new Wire(clock, endOf(store, id), endOf(storeAt(clock, 'server')), {})
+        if (id === undefined) store.ready().catch(() => {})
+        // The server's version vector has no room for so many gaps.
+        for (let i = 0; i < 50; i += 1) for (const one of ['private', 'shared']) store.counter(one + i).increment()
+        clock.run(1_000)
+        wire[ending]()
+        clock.run(100)
+        if (id !== undefined) new FakePeer(store.createStream(id)).stop()
+        store.counter(name).increment()
+        await close(clock, store)
+        t.equal(warnings.filter((text) => text.includes('may be lost')).length, name === 'shared' ? 1 : 0)
+      }
+    })
+  }
+}
+
+/** Each lets peers come and go, and has the peers for which a later write is meant. */
+const recipients: Record<string, [visit: (store: Store) => void, peers: string[]]> = {
+  'two streams with ids were never answered': [(store) => {
+    for (const id of ['east', 'west', 'west']) new FakePeer(store.createStream(id)).stop()
+  }, ['east', 'west']],
+  'a redial has failed under an id that is not the name of its server': [(store) => {
+    new FakePeer(store.createStream('uplink')).hello('pod').stop()
+    new FakePeer(store.createStream('uplink')).stop()
+  }, ['pod']],
+  'only one of two servers was sent writes': [(store) => {
+    for (const id of ['sink', 'source']) new FakePeer(store.createStream(id, { send: id === 'sink' })).hello(id).stop()
+  }, ['sink']],
+  'only a server that gets no writes has answered': [(store) => {
+    new FakePeer(store.createStream('sink')).stop()
+    new FakePeer(store.createStream('source', { send: false })).hello('source').stop()
+  }, ['sink']],
+  'a host that was to get nothing has never answered': [(store) => {
+    new FakePeer(store.createStream({ host: 'source', send: false })).stop()
+  }, []],
+  'a host that first got nothing is now sent all, and is slow': [(store) => {
+    new FakePeer(store.createStream('server', { send: false })).hello('server').stop()
+    connectSlowPeer(store)
+  }, ['server']],
+  'the program has forgotten a server that has left': [(store) => {
+    new FakePeer(store.createStream('uplink')).hello('server').say({ b: 'close', leave: true })
+    store.forget('server')
+  }, []]
+}
+
+for (const [when, [visit, peers]] of Object.entries(recipients)) {
+  test(`names the same ${peers.length} peers in the event and in the warning when ${when}`, async (t) => {
+    for (const listens of [true, false]) {
+      const [clock, warnings, hosts] = [new Clock(), warningsIn(t), [] as string[]]
+      const store = storeAt(clock, 'client')
+      if (listens) store.on('undelivered', (missing) => hosts.push(...missing))
+      visit(store)
+      store.counter('calls').increment()
+      await close(clock, store)
+      t.deepEqual([...hosts, ...[...warnings.join().matchAll(/peer "(\w+)"/g)].map(([, name]) => name)], peers)
+    }
   })
 }
+
+test('remembers only the last 100 ids that were never answered', async (t) => {
+  for (const count of [100, 101]) {
+    const [clock, hosts] = [new Clock(), [] as string[]]
+    const store = storeAt(clock, 'client').on('undelivered', (missing) => hosts.push(...missing))
+    for (let i = 1; i <= count; i += 1) new FakePeer(store.createStream(`id-${i}`)).stop()
+    store.counter('calls').increment()
+    await close(clock, store)
+    t.deepEqual([hosts.length, hosts.at(-1)], [100, `id-${count}`])
+  }
+})
+
+test('advises expected: false for a stream with an id only when a peer has answered on it', async (t) => {
+  for (const [options, hasAnswered] of [[{ id: 'a' }, true], [{ id: 'a' }, false], [{ id: 'a', host: 'a' }, false]] as const) {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const store = storeAt(clock, 'client')
+    const peer = new FakePeer(store.createStream(options))
+    if (hasAnswered) peer.hello('a')
+    peer.stop()
+    store.counter('calls').increment()
+    const timeout = store.settled({ timeoutMs: 1 }).then(String, String)
+    await close(clock, store)
+    t.deepEqual([await timeout, ...warnings].map((text) => text.includes('expected: false')), [hasAnswered, hasAnswered])
+  }
+})
 
 test('warns when an expected peer takes no writes', async (t) => {
   const [clock, warnings] = [new Clock(), warningsIn(t)]
@@ -229,31 +311,6 @@ test('warns when an expected peer takes no writes', async (t) => {
   await close(clock, store)
   t.match(warnings.join(), /"server".*may be lost.*receive: false/)
 })
-
-for (
-  const [when, overlapMs, isBye, count] of [
-    ['is cut off after a long time beside another', 90_000, false, 1],
-    ['says goodbye after a long time beside another', 90_000, true, 0],
-    ['is cut off soon after its successor has come', 30_000, false, 0]
-  ] as const
-) {
-  test(`warns ${count} times of a shared id when a host ${when}`, async (t) => {
-    const [clock, warnings] = [new Clock(), warningsIn(t)]
-    const store = storeAt(clock, 'primary')
-    const replicas = ['west', 'north', 'east'].map((host) => storeAt(clock, host))
-    const streams = replicas.map((replica) => replica.createStream())
-    for (const stream of streams) join(store.createStream('replica'), stream)
-    clock.run(overlapMs)
-    for (const i of [0, 1]) {
-      if (isBye) void replicas[i]?.close()
-      else streams[i]?.source(true, () => {})
-      clock.run(2_000)
-    }
-    await new Promise(setImmediate)
-    t.deepEqual([warnings.length, store.peers().map(({ host }) => host)], [count, ['east']])
-    if (count > 0) t.match(warnings.join(), /"west".*"replica".*its own id/)
-  })
-}
 
 test('warns of a write after a cut, unless the program closes both ends in one turn', async (t) => {
   for (const isTogether of [true, false]) {

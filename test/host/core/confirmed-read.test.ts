@@ -55,6 +55,16 @@ test('warns once if reads need more peers than are connected', async (t) => {
   t.match(warnings.join(), /read\(\{ peers \}\) of "a" is still waiting/)
 })
 
+test('warns when a read loses a peer that it needs only after a long wait', (t) => {
+  const [{ network }, warnings] = [scene(t), warningsIn(t)]
+  void network.host('a').store.counter('calls').read({ peers: 2 })
+  network.run(25_000)
+  t.equal(warnings.length, 0, 'the silent peer may only be slow')
+  network.run(90_000)
+  t.equal(warnings.length, 1)
+  t.end()
+})
+
 test('asks a peer that connects while a read waits', async (t) => {
   const { network, within } = scene(t)
   const reading = network.host('a').store.counter('calls').read({ peers: 2 })

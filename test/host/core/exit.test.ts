@@ -68,6 +68,47 @@ test('warns of undelivered writes when the process runs out of work without sett
   t.end()
 })
 
+test('follows the rule of close at the exit, for filters, a late ready and a forgotten host', slow, (t) => {
+  const { stderr } = run(`
+    const turn = () => new Promise((resolve) => setTimeout(resolve, 1))
+    globalThis.kept = ['private', 'shared'].map((host) => createStore({ host, authorize: () => ({ read: ({ name }) => name === 'shared' }) }))
+    for (const store of kept) {
+      new FakePeer(store.createStream('uplink')).hello('server').stop()
+      store.counter(store.host).increment()
+    }
+    new FakePeer(job.createStream()).hello('server').stop()
+    await turn()
+    await job.ready({ timeoutMs: 1 }).catch(() => {})
+    await (async () => {
+      const store = createStore({ host: 'forgetful', expect: ['server'] })
+      store.counter('calls').increment()
+      await turn()
+      store.forget('server')
+    })()
+    for (let i = 0; i < 3; i += 1) await turn().then(() => gc())`)
+  t.deepEqual([...stderr.matchAll(/"(\w+)" may be lost/g)].map(([, host]) => host), ['shared', 'job'], stderr)
+  t.end()
+})
+
+test('frees a dropped store with pending waits, and still warns of them at the exit', slow, (t) => {
+  const { status, stderr } = run(`
+    // The timers that look for a stuck wait hold the store until they have run.
+    const { setTimeout: real } = globalThis
+    globalThis.setTimeout = (run) => real(run, 0)
+    const dropped = (() => {
+      const store = createStore({ host: 'dropped', expect: ['server'] })
+      store.counter('calls').increment()
+      store.ready()
+      store.settled()
+      return new WeakRef(store)
+    })()
+    for (let i = 0; i < 8; i += 1) await new Promise((resolve) => real(resolve, 2)).then(() => gc())
+    if (dropped.deref() !== undefined) process.exitCode = 3`)
+  t.equal(status, 0)
+  t.match(stderr, /exiting.*still waiting/)
+  t.end()
+})
+
 test('has printed the warning of a lost write when close resolves', slow, (t) => {
   const { stderr } = run(`
     job.expect('server')

@@ -8,7 +8,8 @@ import { replicate } from '../../../lib/entries/stream.js'
 import { Process } from '../../rooms/world/process.js'
 import { Wire } from '../../rooms/world/wire.js'
 import { Clock, doneIn } from '../../support/clock.js'
-import { join, storeAt, storesAt } from '../../support/stores.js'
+import { slow } from '../../support/slow.js'
+import { FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
 import { warningsIn } from '../../support/warnings.js'
 
 /** Connects a client to a new server with that name, and lets them sync. */
@@ -99,6 +100,48 @@ test('lets no peer replace a host through a stream with expected: false', (t) =>
   connect(clock, client, 'pod-1').cut()
   connect(clock, client, 'visitor', { id: 'server', expected: false })
   t.deepEqual(doubted(client), ['pod-1'])
+  t.end()
+})
+
+for (
+  const [when, overlapMs, isBye, count] of [
+    ['is cut off after a long time beside another', 90_000, false, 1],
+    ['says goodbye after a long time beside another', 90_000, true, 0],
+    ['is cut off soon after its successor has come', 30_000, false, 0]
+  ] as const
+) {
+  test(`warns ${count} times of a shared id when a host ${when}`, async (t) => {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const store = storeAt(clock, 'primary')
+    const replicas = ['west', 'north', 'east'].map((host) => storeAt(clock, host))
+    const streams = replicas.map((replica) => replica.createStream())
+    for (const stream of streams) join(store.createStream('replica'), stream)
+    clock.run(overlapMs)
+    for (const i of [0, 1]) {
+      if (isBye) void replicas[i]?.close()
+      else streams[i]?.source(true, () => {})
+      clock.run(2_000)
+    }
+    await new Promise(setImmediate)
+    t.deepEqual([warnings.length, store.peers().map(({ host }) => host)], [count, ['east']])
+    if (count > 0) t.match(warnings.join(), /"west".*"replica".*its own id/)
+  })
+}
+
+test('warns once, with the remedy, when a server has given ids to 10,000 visitors', slow, (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const server = storeAt(clock, 'server')
+  const visit = (i: number, options: StreamOptions = {}): number => {
+    new FakePeer(server.createStream(`10.0.0.1:${i}`, options)).hello(`visitor-${i}`).stop()
+    clock.run(1)
+    return warnings.length
+  }
+  for (let i = 1; i <= 9_999; i += 1) visit(i)
+  t.deepEqual([visit(1), visit(-1, { expected: false }), visit(-2, { host: 'visitor--2' })], [0, 0, 0], 'these add none')
+  server.forget('visitor-1')
+  server.expect('visitor-2')
+  t.deepEqual([10_000, 10_001, 10_002, 10_003].map((i) => visit(i)), [0, 0, 1, 1])
+  t.match(warnings.join(), /10\.0\.0\.1:10002.*no id.*expected: false/)
   t.end()
 })
 
