@@ -95,7 +95,7 @@ function join(store: Store, { host, port }: Address): Promise<void> {
   return new Promise((resolve, reject) => {
     store.once('sync', () => resolve())
     const early = new Error('the store ended the session before we were in step; nothing was written')
-    const stream = store.createStream({ expected: true, onEnd: (error) => reject(error ?? early) })
+    const stream = store.createStream('store', { onEnd: (error) => reject(error ?? early) })
     const connection = connect(port, host)
     pull(connection, doubleline.parse(), stream, doubleline.stringify(), connection)
   })

@@ -26,9 +26,9 @@ store.on(
 store.on('error', (error) => console.error('error:', error))
 
 /** Speaks muxrpc on a socket. `pace` gives the store's stream the backpressure that muxrpc lacks. */
-function speak(socket) {
+function speak(socket, id) {
   const connection = connectionOf(socket)
-  const replicate = () => connection.pace(store.createStream())
+  const replicate = () => connection.pace(store.createStream(id))
   const rpc = muxrpc(manifest, manifest, { whoami: (cb) => cb(null, store.host), replicate })
   pull(connection, rpc.stream, connection)
   return { rpc, replicate }
@@ -45,7 +45,7 @@ function serve() {
 
 function call() {
   const socket = net.connect(Number(port), '127.0.0.1')
-  const { rpc, replicate } = speak(socket)
+  const { rpc, replicate } = speak(socket, 'server')
   const stream = replicate()
   pull(stream, rpc.replicate(() => {}), stream)
   store.on('error', () => socket.destroy())

@@ -18,7 +18,7 @@ console.log('before:', visits.read())
 
 connect(process.argv[2] === undefined ? await startServer() : Number(process.argv[2]), '127.0.0.1', (error, connection) => {
   if (error !== null || connection === undefined) throw error ?? new Error('there is no connection')
-  const stream = store.createStream({ host: 'server' })
+  const stream = store.createStream('server')
   pull(connection, doubleline.parse(), stream, doubleline.stringify(), connection)
 })
 

@@ -11,12 +11,12 @@ import pull from 'pull-stream'
 import toPull from 'stream-to-pull-stream'
 import { createFlood, type Flood } from '../index.js'
 
-/** Pipes a flood through a socket. */
-function join(socket: Socket, flood: Flood): void {
+/** Pipes a flood through a socket. Only the client passes an `id`, because that makes it wait for the peer. */
+function join(socket: Socket, flood: Flood, id?: string): void {
   // stream-to-pull-stream leaves an error that comes late to nobody. The stream ends all the same.
   socket.on('error', () => {})
   const connection = toPull.duplex(socket)
-  pull(connection, doubleline.parse(), flood.createStream(), doubleline.stringify(), connection)
+  pull(connection, doubleline.parse(), flood.createStream(id), doubleline.stringify(), connection)
 }
 
 // Each receives what the other appended before they were connected.
@@ -25,7 +25,7 @@ const alpha = createFlood({ ...options, host: 'alpha', onMessage: (message) => c
 const beta = createFlood({ ...options, host: 'beta', onMessage: (message) => console.log('beta received', message) })
 
 const server = net.createServer((socket) => join(socket, alpha))
-server.listen(0, '127.0.0.1', () => join(net.connect((server.address() as AddressInfo).port, '127.0.0.1'), beta))
+server.listen(0, '127.0.0.1', () => join(net.connect((server.address() as AddressInfo).port, '127.0.0.1'), beta, 'alpha'))
 
 alpha.append({ from: 'alpha' })
 beta.append({ from: 'beta' })

@@ -41,7 +41,7 @@ const server = serverOf(randomBytes(32), await freePort())
 const stop = server.server((connection) => replicate(alpha, connection), null, () => {
   client.client(server.stringify('device'), (error, connection) => {
     if (error) throw error
-    replicate(beta, connection)
+    replicate(beta, connection, 'alpha')
   })
 })
 
