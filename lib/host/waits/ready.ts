@@ -10,6 +10,9 @@
  * A host may have several streams, and the line of an old one may have died unnoticed. So while a
  * call waits for a stream, the older streams to the same host must catch up again. After that, any
  * stream to that host that has caught up is proof enough.
+ *
+ * A room meets condition 2 in two steps. The call waits for a stream while it is *connecting*: until
+ * its peer has said its name in that room. From then on the room expects the peer (condition 1).
  */
 import { GossipError, reasonIn, shown } from '../../base/errors.js'
 import { explained } from '../../base/failure-warnings.js'
@@ -26,11 +29,16 @@ export type ReadyOptions = {
   timeoutMs?: number | undefined
 }
 
+/** A stream of rooms. It `isGreeted` once the other end has answered at all. */
+type RoomsLink = { readonly id: string | null; readonly isGreeted: boolean }
+
 /** Once is enough for each new stream. Otherwise each call of `ready` would make `coherent` false again. */
-const hasRaisedDoubt = /* @__PURE__ */ new WeakSet<object>()
+const hasRaisedDoubt = /* @__PURE__ */ new WeakSet<Session>()
 
 export class Readiness {
   readonly #waits: PeerWaits<ReadyWait>
+  /** Like `hasRaisedDoubt`. Each room has its own, because all rooms share these streams. */
+  readonly #knownLinks = new WeakSet<RoomsLink>()
 
   constructor(private readonly core: Core) {
     this.#waits = new PeerWaits(core.time, `ready() of ${shown(core.host)}`)
@@ -38,8 +46,10 @@ export class Readiness {
 
   /** `checkOpen` throws once the caller's store is closed. */
   async wait(timeoutMs: number | undefined, checkOpen: () => void): Promise<void> {
-    doubtOlderStreams(this.core.replica.sessions)
-    await this.#waits.until(new ReadyWait(this.core, checkOpen), timeoutMs)
+    const { core, core: { replica: { sessions } } } = this
+    doubtOlderStreams(sessions)
+    this.doubtOtherStreams(this.connecting().at(-1))
+    await this.#waits.until(new ReadyWait(core, new Set(this.connecting()), checkOpen), timeoutMs)
   }
 
   /** Checks the waits again, after something has changed about a host. */
@@ -56,33 +66,46 @@ export class Readiness {
     if (this.#waits.size > 0) doubtOlderStreams([session])
   }
 
+  /** Call when a stream of a room is no longer connecting, after the room has decided whether it expects the peer. */
+  crossOff(link: RoomsLink): void {
+    this.#waits.review((wait) => wait.connecting.delete(link))
+  }
+
   /** Call when a session has ended. `newest` was the number of the newest session at that moment. */
   ended(session: Session, error: Error | null, newest: number): void {
     if (this.#waits.size === 0) return
     // The user has the rest of this turn to connect again.
     this.core.time.soon(() => this.#waits.review((wait) => wait.passOn(session, error, newest)))
   }
+
+  private connecting(): RoomsLink[] {
+    return this.core.coherence.connecting?.() ?? []
+  }
+
+  /** A connecting stream may replace any other, and may fail before it says which. */
+  private doubtOtherStreams(link: RoomsLink | undefined): void {
+    if (link === undefined || this.#knownLinks.has(link)) return
+    this.#knownLinks.add(link)
+    raiseDoubt([...this.core.replica.sessions].filter(isRemote))
+  }
 }
 
 /** One call of `ready`. */
 export class ReadyWait implements PeerWait<true> {
-  /** The streams of condition 2 that have caught up. They lack again if this host begins to follow somebody. */
-  readonly #done = new WeakSet<Session>()
-  /** The streams of condition 2 that are still lacking. */
+  /** The streams of condition 2 that the call still waits for. */
   readonly #streams = new Set<Session>()
   /** The expected hosts whose stream has ended before it had brought their changes. */
   readonly #hosts = new Set<string>()
-  /** The streams of condition 2 that had not greeted at the call. Once one has, the room expects its peer. */
-  readonly #connecting: Set<object>
+  /** The hosts whose streams were crossed off. */
+  readonly #crossedOff = new Set<string>()
   #hasMetPeer = false
-  /** Set once a lacking stream has ended without a successor. */
+  /** Set once one of `#streams` has ended without a successor. */
   #rejection: Error | null = null
   readonly #lastFailure: () => Error | undefined
 
-  constructor(private readonly core: Core, private readonly checkOpen: () => void) {
+  constructor(private readonly core: Core, readonly connecting: Set<RoomsLink>, private readonly checkOpen: () => void) {
     const { sessions } = core.replica
     this.#lastFailure = core.lastFailure.watch()
-    this.#connecting = new Set(core.coherence.connecting?.())
     for (const session of sessions) if (session.options.isAwaited === true) this.#streams.add(session)
     for (const host of core.coherence.hosts(sessions)) this.update(host)
   }
@@ -91,14 +114,22 @@ export class ReadyWait implements PeerWait<true> {
   update(host: string): void {
     const open = this.core.replica.sessions.with(host)
     const now = this.core.time.now()
-    for (const one of open) if (this.#done.has(one) && one.signed?.follows.hasNews === true) this.#streams.add(one)
+    if (this.#crossedOff.has(host)) this.awaitNewFollows(open)
     // After a pause of this process, no session has noticed a silence yet.
-    for (const proof of open.filter((one) => one.options.isLocal !== true && isCaughtUp(one) && now < one.heartbeat.silentAt)) {
+    for (const proof of open.filter((one) => isRemote(one) && isCaughtUp(one) && now < one.heartbeat.silentAt)) {
       this.#hasMetPeer = true
       if (proof.receives) this.#hosts.delete(host)
-      for (const session of open) if (canStandFor(proof, session) && this.#streams.delete(session)) this.#done.add(session)
+      for (const session of open.filter((one) => this.#streams.has(one) && canStandFor(proof, one))) {
+        this.#streams.delete(session)
+        this.#crossedOff.add(host)
+      }
     }
     if (!this.core.expects(host)) this.#hosts.delete(host)
+  }
+
+  /** Puts streams back if this host has begun to follow somebody, whose changes they have not brought. */
+  private awaitNewFollows(open: readonly Session[]): void {
+    for (const session of open) if (session.receives && session.signed?.follows.hasNews === true) this.#streams.add(session)
   }
 
   /**
@@ -128,8 +159,7 @@ export class ReadyWait implements PeerWait<true> {
   check(): boolean {
     this.checkOpen()
     if (this.#rejection !== null) throw this.#rejection
-    if (this.#connecting.size > 0 && this.core.coherence.connecting?.().some((one) => this.#connecting.has(one))) return false
-    return this.#hasMetPeer && this.#streams.size + this.#hosts.size === 0 && this.core.isInSync
+    return this.#hasMetPeer && this.connecting.size + this.#streams.size + this.#hosts.size === 0 && this.core.isInSync
   }
 
   /** A session that is under way has timeouts of its own. */
@@ -141,10 +171,11 @@ export class ReadyWait implements PeerWait<true> {
 
   explain(): string {
     const { core, core: { replica: { sessions } } } = this
-    const isShown = (one: Session): boolean => (this.#hasMetPeer ? this.#streams.has(one) : one.options.isLocal !== true)
+    const isShown = (one: Session): boolean => (this.#hasMetPeer ? this.#streams.has(one) : isRemote(one))
     const lags = [...sessions].filter(isShown).map((session) => lagOf(session, core.time.now()))
     const oneWay = [...this.#hosts].filter((host) => sessions.with(host).some(({ receives }) => !receives))
     lags.push(...oneWay.map((host) => ({ problem: `The stream that brings the changes of peer ${shown(host)} has ended.` })))
+    lags.push(...[...this.connecting].filter(({ isGreeted }) => !isGreeted).map(unansweredOf))
     const advice = sessions.newest === 0 ? 'Create a stream, and pipe it, before you wait.' : 'Connect again with a new stream.'
     return (textOf([...lags, ...doubtsOf(core)]) || `No peer is connected. ${advice}`) + failureText(this.#lastFailure())
   }
@@ -165,6 +196,10 @@ export class ReadyWait implements PeerWait<true> {
   }
 }
 
+function isRemote({ options }: Session): boolean {
+  return options.isLocal !== true
+}
+
 /** Whether the catch-up of one stream counts for another one to the same host. */
 function canStandFor(proof: Session, other: Session): boolean {
   return other.receives ? proof.receives : proof.number >= other.number
@@ -173,17 +208,23 @@ function canStandFor(proof: Session, other: Session): boolean {
 /** Makes the older streams to a host catch up again, if one of `sessions` leads to that host and is not caught up. */
 export function doubtOlderStreams(sessions: Iterable<Session>): void {
   for (const session of [...sessions]) {
-    if (session.peer === null || session.isHidden || isCaughtUp(session)) continue
-    raiseDoubt(session, session.replica.sessions.with(session.peer.host).filter(({ number }) => number < session.number))
+    if (session.peer === null || session.isHidden || isCaughtUp(session) || hasRaisedDoubt.has(session)) continue
+    hasRaisedDoubt.add(session)
+    raiseDoubt(session.replica.sessions.with(session.peer.host).filter(({ number }) => number < session.number))
   }
 }
 
-function raiseDoubt(newer: object, older: readonly Session[]): void {
-  if (hasRaisedDoubt.has(newer)) return
-  hasRaisedDoubt.add(newer)
+function raiseDoubt(older: readonly Session[]): void {
   // All are in doubt before the first review, which would take any other of them for proof.
   for (const { afterSilence, peer, receives } of older) if (peer !== null && receives) afterSilence.begin()
   for (const session of older) session.catchUpAgain()
+}
+
+function unansweredOf({ id }: RoomsLink): Holdup {
+  return {
+    problem: `Nothing has answered on ${id === null ? 'a stream' : `the stream ${shown(id)}`}.`,
+    remedy: 'If this lasts, check that both directions are piped, with the same codec at both ends.'
+  }
 }
 
 /** Explains why `Core.isInSync` is false. */

@@ -12,6 +12,7 @@
 import { LazyMap } from '../../base/lazy.js'
 import type { LoadedStore } from '../loaded-store.js'
 import type { Contact, Standing } from './contact.js'
+import type { Link } from './link.js'
 
 type Known = {
   standing: Standing
@@ -35,6 +36,8 @@ export class ExpectedPeers {
   readonly #known = new Map<Contact, Known>()
   readonly #expected: ByLabel = new LazyMap()
   readonly #joining: ByLabel = new LazyMap()
+  /** The streams for which `ready` must wait, because it cannot know their peers yet. Oldest first. */
+  readonly #connecting = new LazyMap<Contact, Link>()
   #awaitedCount = 0
   #unmetCount = 0
   #lost: Lost = 'none'
@@ -47,7 +50,7 @@ export class ExpectedPeers {
   isBlank = true
 
   constructor(private readonly name: string, readonly store: LoadedStore) {
-    store.core.coherence.connecting = () => [...this.#known.keys()].filter(isConnecting)
+    store.core.coherence.connecting = () => [...this.#connecting.values()]
   }
 
   /** Returns the peers that an event of the core about a host may concern. */
@@ -71,7 +74,7 @@ export class ExpectedPeers {
     const wasExpected = new Map<string, boolean>()
     for (const contact of hasSameRules ? due : this.#known.keys()) this.#relabel(contact, wasExpected)
     this.#tellCore(wasExpected)
-    this.store.core.readiness?.review()
+    for (const contact of due) this.#crossOffIfConnected(contact)
   }
 
   /** An awaited peer or the user's `expect` replaces the lost peers. So does a visitor, unless they are dialled. */
@@ -96,6 +99,21 @@ export class ExpectedPeers {
     this.#hasArrived ||= known.isMet
     this.#known.set(contact, known)
     this.#count(known, 1)
+    if (contact.link !== null && this.#isConnecting(contact)) this.#connecting.set(contact, contact.link)
+  }
+
+  /** Whether the user has piped a stream whose peer may still say its name in this room. */
+  #isConnecting(contact: Contact): boolean {
+    const known = this.#known.get(contact)
+    if (contact.dialling !== null || known?.host !== null) return false
+    return known.standing === 'awaited' || (known.standing === 'away' && contact.link?.isGreeted === false)
+  }
+
+  #crossOffIfConnected(contact: Contact): void {
+    const link = this.#connecting.get(contact)
+    if (link === undefined || this.#isConnecting(contact)) return
+    this.#connecting.delete(contact)
+    this.store.core.readiness?.crossOff(link)
   }
 
   #count(known: Known, step: 1 | -1): void {
@@ -144,11 +162,6 @@ export class ExpectedPeers {
     return link?.isAnswering === true && link.wanting?.parkedSessions.has(this.name) === false &&
       link.wanting.sessionOf(this.name)?.host == null
   }
-}
-
-/** Whether a stream that the user has piped is still to greet. */
-function isConnecting({ link, dialling }: Contact): boolean {
-  return dialling === null && link?.isGreeted === false
 }
 
 /** Whether a peer may have data that an empty room has not seen. */
