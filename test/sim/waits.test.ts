@@ -12,7 +12,17 @@ import { mutations } from './waits/mutations.js'
 import { scriptOf, sorts, type Script } from './waits/script.js'
 import { stories } from './waits/stories.js'
 
-const counts = { stores: 500, floods: 100, nodes: 100, rooms: 100 }
+const counts = {
+  stores: 500,
+  floods: 100,
+  signed: 50,
+  graphs: 100,
+  groups: 50,
+  'one-way': 100,
+  nodes: 100,
+  rooms: 100,
+  'piped-rooms': 50
+}
 
 /** The first fault of some histories; null if all are right. */
 async function firstFault(sort: Script['sort'], seeds: readonly number[]): Promise<string | null> {
@@ -24,7 +34,7 @@ async function firstFault(sort: Script['sort'], seeds: readonly number[]): Promi
 }
 
 for (const sort of sorts) {
-  test(`keeps the promises of ready, settled and close when ${sort} call them at random moments`, async (t) => {
+  test(`keeps the promises of ready, settled and close when they are called at random moments: ${sort}`, async (t) => {
     const seeds = seedsOf(counts[sort])
     t.equal(await firstFault(sort, seeds), null, toldOf(seeds))
   })

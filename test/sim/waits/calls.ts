@@ -71,8 +71,15 @@ export class ReadyCall extends Call {
     const needed = hasEnded ? openEnds.filter(({ isAwaited }) => isAwaited) : this.#awaited
     const good = openEnds.filter(({ isGood }) => isGood)
     const isServed = (end: End): boolean =>
-      good.some((one) => one === end || (end.peer !== null && one.peer === end.peer && one.createdAt > end.createdAt))
-    if (!needed.every(isServed) || !expected.possibly.every((host) => good.some(({ peer }) => peer === host))) return false
+      good.some((one) =>
+        one === end ||
+        (end.peer !== null && one.peer === end.peer && one.createdAt > end.createdAt && (one.receives || !end.receives))
+      )
+    const isBack = (host: string): boolean => {
+      const hasReceived = this.sinceCall.some(({ peer, receives }) => peer === host && receives)
+      return good.some(({ peer, receives }) => peer === host && (receives || !hasReceived))
+    }
+    if (!needed.every(isServed) || !expected.possibly.every(isBack)) return false
     // Without any stream that could take the place of one that has ended, the call rejects.
     // After `forget`, it may wait for the next stream instead.
     return good.length > 0 || (hasEnded && expected.named.size === 0 && expected.drops === this.#dropsAtCall)
@@ -96,7 +103,7 @@ export class ReadyCall extends Call {
     if (!end.isOpen && end.peer === null && (end.label === 'host' || this.#wasNaming || expected.named.size > 0)) return true
     if (!end.isOpen && expected.dropsOf(end.far?.name ?? '') > (this.#drops.get(end.far?.name) ?? 0)) return true
     return ends.some((later) => {
-      const isSameHost = later.far !== null && later.far.name === end.far?.name
+      const isSameHost = later.far !== null && later.far.name === end.far?.name && (later.receives || !end.receives)
       const isSuccessor = (later.isAwaited && later.createdAt > end.endedAt) || (end.id !== null && later.id === end.id)
       return later.createdAt > end.createdAt && (isSameHost || isSuccessor) && this.#isCleared(later)
     })
@@ -132,14 +139,19 @@ export class SettledCall extends Call {
     if (writes.length === 0) return faults
     const least = peers === 'connected' ? 0 : peers === 'all' ? 1 : peers
     if (new Set(named).size < least) faults.push(`resolves with only [${named.join()}]`)
-    return [...faults, ...this.#needed().filter((name) => !named.includes(name)).map((name) => `resolves without ${name}`)]
+    return [
+      ...faults,
+      ...this.#needed().filter((name) => host.deliversTo(name) && !named.includes(name)).map((name) => `resolves without ${name}`)
+    ]
   }
 
   get isDue(): boolean {
     const { peers, host, host: { openEnds, expected } } = this
     if (!host.writes.some(({ by }) => by === host.name)) return true
     const able = new Set(
-      openEnds.filter(({ isGood, far }) => isGood && far !== null && !host.isLateAt(far)).map(({ peer }) => peer)
+      openEnds.filter(({ isGood, delivers, far }) => isGood && delivers && far !== null && !host.isLateAt(far)).map(({ peer }) =>
+        peer
+      )
     )
     const greeted = openEnds.filter(({ peer }) => peer !== null)
     if (peers === 'connected') return greeted.every(({ peer, quietMs }) => able.has(peer) || quietMs > silentMs)

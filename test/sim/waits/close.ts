@@ -10,9 +10,10 @@ export const closeMsMax = 1_100
 export async function close(host: Host, leave: boolean, hasWarned: () => boolean): Promise<string[]> {
   const { expected, openEnds, options: { shelf, hearsUndelivered } } = host
   const writes = host.ownWrites.filter(({ endAt }) => endAt === Infinity)
-  const awaited = [...expected.surely, ...openEnds.flatMap(({ peer }) => peer ?? [])]
-  const reachable = openEnds.filter(({ isGood, line }) => isGood && line?.isFlawless === true)
-  const isClient = host.hasCalledReady && host.ends.length > 0 && host.ends.every(({ label }) => label === 'none')
+  const awaited = [...expected.surely, ...openEnds.flatMap(({ peer }) => peer ?? [])].filter((name) => host.deliversTo(name))
+  const reachable = openEnds.filter(({ isGood, delivers, line }) => isGood && delivers && line?.isFlawless === true)
+  const isClient = host.hasCalledReady && host.ends.length > 0 &&
+    host.ends.every(({ label, delivers }) => label === 'none' && delivers)
   await host.close(leave)
 
   const holders = host.ends.flatMap(({ far }) => (far !== null && far.lacking(writes) === undefined ? far : []))

@@ -14,7 +14,6 @@ import { createRooms } from '../../../lib/entries/rooms.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { Fleet, uriOf } from '../../node/mesh/fleet.js'
 import { minute } from '../../rooms/world.js'
-import { codeOf } from './calls.js'
 import { closeMsMax } from './close.js'
 import { Player, type Restart } from './player.js'
 import { machines, type Action, type Machine, type Start } from './script.js'
@@ -182,20 +181,9 @@ export class DiallingPlayer extends Player {
   }
 
   #watch(name: string, member: Member, timeoutMs: number | undefined, result: Promise<string[]>, isDue: () => boolean): void {
-    const { clock } = this.world
-    const [call, timeoutAt] = [{ name, member, isDue }, clock.now() + (timeoutMs ?? Infinity)]
-    const end = (outcome: string, faults: string[]): void => {
-      this.#pending.delete(call)
-      this.note(`${name} ${outcome}`)
-      this.report(name, faults)
-    }
+    const call = { name, member, isDue }
     this.#pending.add(call)
-    result.then((faults) => end('resolves', faults), (error: Error) => {
-      const isRight = codeOf(error) === 'ERR_TIMEOUT'
-        ? clock.now() > timeoutAt - 1
-        : codeOf(error) === 'ERR_CLOSED' && member.isClosed
-      end(`rejects: ${error.message}`, isRight ? [] : [`rejects without a reason: ${error.message}`])
-    })
+    void this.judge(name, member, timeoutMs, result).then(() => this.#pending.delete(call))
   }
 
   /** Rooms have a journal, which keeps what they could not send. */

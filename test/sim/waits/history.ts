@@ -7,11 +7,24 @@
  */
 import { DiallingPlayer } from './dialling-player.js'
 import { PipingPlayer } from './piping-player.js'
+import { RoomsPlayer } from './rooms-player.js'
 import type { Script } from './script.js'
+
+const players = {
+  stores: PipingPlayer,
+  floods: PipingPlayer,
+  signed: PipingPlayer,
+  graphs: PipingPlayer,
+  groups: PipingPlayer,
+  'one-way': PipingPlayer,
+  nodes: DiallingPlayer,
+  rooms: DiallingPlayer,
+  'piped-rooms': RoomsPlayer
+}
 
 /** Returns the promises that a history breaks. `trace` gets a line for each step and each result. */
 export async function play(script: Script, trace: (line: string) => void = () => {}): Promise<string[]> {
-  const player = new (script.sort === 'nodes' || script.sort === 'rooms' ? DiallingPlayer : PipingPlayer)(script, trace)
+  const player = new players[script.sort](script, trace)
   const { emitWarning } = process as { emitWarning: unknown }
   Object.assign(process, { emitWarning: (text: string) => player.warn(text) })
   try {

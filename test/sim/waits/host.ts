@@ -1,19 +1,26 @@
 /**
  * One process whose program pipes its own streams: a real store or flood, and what was done with it.
  */
-import { createFlood, createStore, type Store } from '../../../index.js'
+import { createFlood, createStore, type Store, type StoreOptions } from '../../../index.js'
 import type { Shelf } from '../../../lib/sim/journal.js'
 import { hour, type World } from '../../rooms/world.js'
 import { Process } from '../../rooms/world/process.js'
 import { Expected } from './expected.js'
 import type { End } from './line.js'
-import type { Script, Start } from './script.js'
+import { isSigned, Mode } from './modes.js'
+import type { Machine, Script, Start } from './script.js'
 import { dataOf, Writer, type Data, type Shared, type Write } from './writes.js'
 
 /** A flood has no `expect` and no `forget`. */
 type Calls = Pick<Store, 'createStream' | 'ready' | 'settled' | 'close'> & Partial<Pick<Store, 'expect' | 'forget'>>
 
-export type HostOptions = Omit<Start, 'expect'> & { name: string; sort: Script['sort']; expect: string[]; shelf: Shelf | null }
+export type HostOptions = Omit<Start, 'expect'> & {
+  machine: Machine
+  name: string
+  sort: Script['sort']
+  expect: string[]
+  shelf: Shelf | null
+}
 
 export class Host extends Writer {
   readonly process: Process
@@ -23,6 +30,7 @@ export class Host extends Writer {
   /** The hosts that the event `undelivered` has named. */
   readonly undelivered: string[] = []
   readonly calls: Calls
+  readonly mode: Mode
   protected readonly data: Data
   hasCalledReady = false
   #isClosed = false
@@ -32,12 +40,14 @@ export class Host extends Writer {
     super(name, () => Math.floor(clock.date()) + aheadMs, history)
     this.process = new Process(clock)
     this.expected = new Expected(this.ends, expect)
-    const shared = { host: name, expect, time: this.process, now: this.now, random: () => chance.next() }
+    this.mode = new Mode(sort, options.machine, name)
+    const shared = { expect, time: this.process, now: this.now, random: () => chance.next() }
     const onUndelivered = (hosts: string[]): void => void this.undelivered.push(...hosts)
     if (sort === 'floods') {
       const heard = new Set<string>()
       const flood = this.calls = createFlood<string>({
         ...shared,
+        host: name,
         replay: true,
         timeout: hour,
         onMessage: (text) => heard.add(text)
@@ -45,7 +55,8 @@ export class Host extends Writer {
       if (hearsUndelivered) flood.on('undelivered', onUndelivered)
       this.data = { write: (write) => void flood.append(textOf(write)), has: (write) => heard.has(textOf(write)) }
     } else {
-      const store = this.calls = createStore({ ...shared, journal: shelf?.open(this.process) }).on('clock', () => {})
+      const own = { ...this.mode.options, ...!isSigned(sort) && { host: name }, journal: shelf?.open(this.process) }
+      const store = this.calls = createStore({ ...shared, ...own } as StoreOptions).on('clock', () => {})
       if (hearsUndelivered) store.on('undelivered', onUndelivered)
       this.data = dataOf(store)
     }
@@ -58,6 +69,11 @@ export class Host extends Writer {
 
   get openEnds(): End[] {
     return this.ends.filter(({ isOpen }) => isOpen)
+  }
+
+  /** Whether every stream to a peer has carried this host's writes. Otherwise the peer need not confirm them. */
+  deliversTo(name: string): boolean {
+    return this.ends.every(({ far, delivers }) => delivers || far?.name !== name)
   }
 
   /** A closing flood still acknowledges messages, but no longer shows them to its program. */

@@ -25,8 +25,15 @@ export class End {
   greetedAt: Moment = Infinity
   endedAt: Moment = Infinity
   /** What the host at the other end held when the stream was created. */
-  readonly offered: readonly Write[]
-  /** The name in the peer's hello; null before that. */
+  readonly #offered: readonly Write[]
+  /** Whether the peer's changes travel to this end. */
+  readonly receives: boolean
+  /** Whether the peer has taken this host's writes from the start. */
+  readonly delivers: boolean
+  #reachAtEnd: ((host: string) => boolean) | null = null
+  /** The name in the peer's hello, which may still need a proof. */
+  #claimed: string | null = null
+  /** The peer's name; null before its hello, and before its proof if it needs one. */
   peer: string | null = null
   /** The argument of `onEnd`. */
   error: Error | null = null
@@ -39,8 +46,18 @@ export class End {
   #hasLeft = false
 
   /** `far` is null for a visitor. */
-  constructor(readonly host: Host, readonly far: Host | null, readonly label: Label, id: string, onEnd = (): void => {}) {
-    this.offered = far?.held ?? []
+  constructor(
+    readonly host: Host,
+    readonly far: Host | null,
+    readonly label: Label,
+    id: string,
+    off?: Dial['off'],
+    onEnd = (): void => {}
+  ) {
+    const isOffHere = off?.at === host.options.machine
+    this.receives = off?.option !== (isOffHere ? 'receive' : 'send')
+    this.delivers = off?.option !== (isOffHere ? 'send' : 'receive') && far?.mode.reach()(host.name) !== false
+    this.#offered = this.receives ? far?.held ?? [] : []
     this.heardMs = host.process.now()
     this.id = label === 'id' ? id : null
     const options: Record<Label, StreamOptions> = {
@@ -53,6 +70,7 @@ export class End {
     host.expected.created(this)
     const { source, sink } = host.calls.createStream({
       ...options[label],
+      ...isOffHere && { [off.option]: false },
       onEnd: (error) => {
         this.#end(error)
         onEnd()
@@ -66,6 +84,12 @@ export class End {
         cb(end, frame)
       }))
     }
+  }
+
+  /** What the peer held when the stream was created, by the writers that this host follows, or did at the stream's end. */
+  get offered(): Write[] {
+    const isFollowed = this.#reachAtEnd ?? this.host.mode.reach()
+    return this.#offered.filter(({ by }) => isFollowed(by))
   }
 
   get isOpen(): boolean {
@@ -93,18 +117,21 @@ export class End {
   #hear(frame: unknown): void {
     this.gapMsMax = Math.max(this.gapMsMax, this.quietMs)
     this.heardMs = this.host.process.now()
-    for (const message of [frame].flat() as { v?: number; h?: string; leave?: boolean }[]) {
+    for (const message of [frame].flat() as { v?: number; h?: string; nonce?: string; proof?: unknown; leave?: boolean }[]) {
       this.#hasLeft ||= message.leave === true
-      if (message.v === undefined || message.h === undefined) continue
-      this.peer = message.h
+      if (message.v !== undefined) this.#claimed = message.h ?? null
+      const isProven = message.v === undefined ? message.proof !== undefined : message.nonce === undefined
+      if (this.#claimed === null || !isProven) continue
+      this.peer = this.#claimed
       this.greetedAt = nextMoment()
-      this.host.expected.greeted(this, message.h)
+      this.host.expected.greeted(this, this.peer)
     }
   }
 
   #end(error: Error | null): void {
     this.endedAt = nextMoment()
     this.error = error
+    this.#reachAtEnd = this.host.mode.reach()
     if (this.#hasLeft && this.peer !== null) this.host.expected.left(this.peer)
   }
 }
@@ -119,11 +146,13 @@ export class Line {
 
   /** `onEnd` is called when the stream of `from` ends. */
   constructor(clock: VirtualClock, readonly dial: Dial, from: Host, to: Host, onEnd: () => void) {
-    const { labels = ['none', 'none'], latencyMs = 10, isSlow = false } = dial
-    this.ends = [new End(from, to, labels[0], `to-${dial.to}`, onEnd), new End(to, from, labels[1], `to-${dial.from}`)]
+    const { labels = ['none', 'none'], latencyMs = 10, isSlow = false, off } = dial
+    this.ends = [new End(from, to, labels[0], `to-${dial.to}`, off, onEnd), new End(to, from, labels[1], `to-${dial.from}`, off)]
     for (const end of this.ends) end.line = this
     const wireEndOf = ({ host: { name, process }, stream }: End) => ({ name, process, stream })
-    this.#wire = new Wire(clock, wireEndOf(this.ends[0]), wireEndOf(this.ends[1]), { latencyMs, bytesPerMs: isSlow ? 1 : 1_000 })
+    // A group's boxes are several times as large as plain changes.
+    const slowRate = from.options.sort === 'groups' ? 4 : 1
+    this.#wire = new Wire(clock, wireEndOf(this.ends[0]), wireEndOf(this.ends[1]), { latencyMs, bytesPerMs: isSlow ? slowRate : 1_000 })
   }
 
   get isWorking(): boolean {

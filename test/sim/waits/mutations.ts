@@ -18,6 +18,8 @@ import { stories } from './stories.js'
 const replace = replacerOf({
   'what a new stream means for older ones': method(Readiness, (it) => it.connected),
   'which streams a catch-up crosses off': method(ReadyWait, (it) => it.update),
+  'what a connecting stream means for the others': method(Readiness, (it) => it['doubtOtherStreams']),
+  'what a new follow means for a wait': method(ReadyWait, (it) => it['awaitNewFollows']),
   'who succeeds an ended stream': method(ReadyWait, (it) => it.passOn),
   'whether ready ends': method(ReadyWait, (it) => it.check),
   'which failure explains a wait': method(LastFailure, (it) => it.watch),
@@ -130,12 +132,39 @@ export const mutations: readonly Mutation[] = [
     name: 'close says nothing of a server that is not expected any more',
     sort: 'stores',
     seed: 11,
-    patches: [replace('for which former peer the writes were meant', () => () => null)]
+    patches: [replace('for which former peer the writes were meant', () => () => [])]
   },
   {
     name: 'settled believes the vector of a peer that has dropped a write as expired',
     story: stories['a peer with a fast clock drops one write as expired, and takes the next'],
     patches: [replace('whether a peer has dropped a write early', () => () => false)]
+  },
+  {
+    name: 'only the first room notices a new stream',
+    story: stories['the new stream of several rooms fails before its greeting'],
+    patches: [replace('what a connecting stream means for the others', (real) => {
+      const noticed = new Set<unknown>()
+      return function(link) {
+        if (!noticed.has(link)) real.call(this, link)
+        noticed.add(link)
+      }
+    })]
+  },
+  {
+    name: 'a room ignores a stream that has not greeted',
+    sort: 'piped-rooms',
+    seed: 1,
+    patches: [replace('whether ready ends', (real) =>
+      function() {
+        this.connecting.clear()
+        return real.call(this)
+      })]
+  },
+  {
+    name: 'a stream stays caught up when the follow graph widens',
+    sort: 'graphs',
+    seed: 5,
+    patches: [replace('what a new follow means for a wait', () => () => {})]
   },
   {
     name: 'a closing node gives up its dials',

@@ -10,6 +10,7 @@ import { close, closeMsMax } from './close.js'
 import { Host } from './host.js'
 import { End, Line } from './line.js'
 import { faultsOfMessage, shortName } from './messages.js'
+import { nameOf } from './modes.js'
 import { Player, type Restart } from './player.js'
 import { machines, type Action, type Dial, type Machine, type Start } from './script.js'
 
@@ -26,7 +27,8 @@ export class PipingPlayer extends Player {
   }
 
   protected begin(): void {
-    for (const machine of machines) this.#start(machine, machine, this.script.starts[machine] ?? {}, null)
+    for (const machine of machines)
+      this.#start(machine, nameOf(this.script.sort, machine), this.script.starts[machine] ?? {}, null)
   }
 
   /** Lets the dead lines time out, and then asks each host once more. Nothing connects anew. */
@@ -45,6 +47,8 @@ export class PipingPlayer extends Player {
     switch (action.type) {
       case 'write':
         return this.#on(action.at).write(this.script.sort === 'floods' ? 'count' : action.what)
+      case 'follow':
+        return this.#on(action.at).mode.follow(action.whom)
       case 'dial':
         return this.#dial(action)
       case 'cut':
@@ -78,13 +82,14 @@ export class PipingPlayer extends Player {
     return this.#lines.filter(({ dial }) => dial.from === from && dial.to === to).at(-1)
   }
 
-  /** Floods get right clocks and no journal, because they promise less about old messages. */
+  /** Only plain stores get wrong clocks. Floods get no journal, because they promise less about old messages. */
   #start(machine: Machine, name: string, start: Start, oldShelf: Shelf | null): void {
     const { script: { sort } } = this
-    const { aheadMs = 0, hasJournal = false } = sort === 'stores' ? start : {}
+    const aheadMs = sort === 'stores' ? start.aheadMs ?? 0 : 0
+    const hasJournal = sort !== 'floods' && start.hasJournal === true
     const shelf = hasJournal ? oldShelf ?? new Shelf(this.world.chance, { durable: 'sync' }) : null
-    const expect = start.expect === undefined ? [] : [start.expect]
-    this.#hosts.set(machine, new Host(this.world, this.shared, { ...start, name, sort, aheadMs, expect, shelf }))
+    const expect = start.expect === undefined ? [] : [nameOf(sort, start.expect)]
+    this.#hosts.set(machine, new Host(this.world, this.shared, { ...start, machine, name, sort, aheadMs, expect, shelf }))
   }
 
   #dial({ redialMs, ...dial }: Dial): void {

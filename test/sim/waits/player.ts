@@ -2,7 +2,9 @@
  * What the players of all scripts share: the order of steps, and the record of faults and warnings.
  */
 import { World } from '../../rooms/world.js'
+import { codeOf } from './calls.js'
 import { shortName } from './messages.js'
+import { nameOf } from './modes.js'
 import type { Action, Script } from './script.js'
 import type { Shared } from './writes.js'
 
@@ -48,9 +50,29 @@ export abstract class Player {
     return () => this.#warnings.slice(before).some((text) => text.includes(`"${shortName(host)}" has closed`))
   }
 
-  /** A new name has a query, as a URL may, because messages print such a name differently. */
+  /** Reports the faults of a call that may reject only at its timeout, or when its host has closed. */
+  protected async judge(
+    name: string,
+    host: { isClosed: boolean },
+    timeoutMs: number | undefined,
+    faults: Promise<string[]>
+  ): Promise<void> {
+    const { clock } = this.world
+    const timeoutAt = clock.now() + (timeoutMs ?? Infinity)
+    await faults.then((found) => {
+      this.note(`${name} resolves`)
+      this.report(name, found)
+    }, (error: Error) => {
+      const isRight = codeOf(error) === 'ERR_TIMEOUT'
+        ? clock.now() > timeoutAt - 1
+        : codeOf(error) === 'ERR_CLOSED' && host.isClosed
+      this.note(`${name} rejects: ${error.message}`)
+      this.report(name, isRight ? [] : [`rejects without a reason: ${error.message}`])
+    })
+  }
+
   protected nameAfter({ at, isRenamed = false }: Restart, name: string): string {
-    return isRenamed ? `ws://${at}${this.#renames += 1}?a` : name
+    return isRenamed ? nameOf(this.script.sort, at, this.#renames += 1) : name
   }
 
   protected report(subject: string, faults: readonly string[]): void {

@@ -14,7 +14,7 @@ export async function runWaits(sortName: string, from: number, count: number, mu
   const mutation = mutations.find(({ name }) => name === mutationName)
   if (mutationName !== undefined && mutation === undefined)
     throw new Error(`there is no mutation "${mutationName}"; there are:\n${mutations.map(({ name }) => name).join('\n')}`)
-  plant(mutation?.patches ?? [])
+  const undo = plant(mutation?.patches ?? [])
   const seedsByFault = new Map<string, number[]>()
   for (let seed = from; seed < from + count; seed += 1) {
     const [fault] = await play(scriptOf(seed, sort))
@@ -23,12 +23,13 @@ export async function runWaits(sortName: string, from: number, count: number, mu
   for (const [fault, seeds] of seedsByFault) console.log(`${seeds.length} × ${fault}: seeds ${seeds.slice(0, 10).join(' ')}`)
   if (count === 1 && seedsByFault.size > 0) await printShrunk(scriptOf(from, sort))
   console.log(`${count} histories of waits from seed ${from}: ${[...seedsByFault.values()].flat().length} failed`)
+  undo()
   return seedsByFault.size === 0
 }
 
 /** A fault without its names and numbers. */
 function sortOf(fault = ''): string {
-  return fault.replace(/: .*/, '').replace(/\w+:?\/\S+|\b(ann|bob|east|west)\b/g, '…')
+  return fault.replace(/: .*/, '').replace(/@\S+/g, 'ann').replace(/\w+:?\/\S+|\b(ann|bob|east|west)\b/g, '…')
 }
 
 async function printShrunk(script: Script): Promise<void> {
@@ -58,6 +59,7 @@ async function shrink(script: Script): Promise<Script> {
     'isSlow',
     'latencyMs',
     'redialMs',
+    'off',
     'labels'
   ]
   for (const option of [...options, 'timeoutMs']) {

@@ -24,6 +24,8 @@ export type Dial = {
   to: Machine
   /** The labels at `from` and at `to`. Default: none. */
   labels?: [Label, Label]
+  /** Makes the line one-way: the stream at that end has this option set to false. */
+  off?: { at: Machine; option: 'send' | 'receive' }
   latencyMs?: number
   /** Whether the line takes seconds for a first sync. */
   isSlow?: boolean
@@ -43,14 +45,15 @@ export type Action =
   /** After `kill` the peers see their connections break. After `power` they notice nothing. */
   | ({ type: 'restart'; at: Machine; how: 'close' | 'leave' | 'kill' | 'power'; isRenamed?: boolean } & Start)
   | { type: 'expect' | 'forget'; at: Machine; whom: Machine }
+  | { type: 'follow'; at: Machine; whom: Machine }
   | { type: 'ready'; at: Machine; timeoutMs?: number | undefined }
   | { type: 'settled'; at: Machine; peers?: 'all' | 'connected' | number; timeoutMs?: number | undefined }
 
 /** An action, and the time that passes after it. Without `thenMs`, the next step follows in the same turn. */
 export type Step = Action & { thenMs?: number }
 
-/** The programs of stores and floods pipe their own streams. Nodes and rooms dial one server, `east`, automatically. */
-export const sorts = ['stores', 'floods', 'nodes', 'rooms'] as const
+/** `nodes` and `rooms` dial one server, `east`, automatically. The programs of all others pipe their own streams. */
+export const sorts = ['stores', 'floods', 'signed', 'graphs', 'groups', 'one-way', 'nodes', 'rooms', 'piped-rooms'] as const
 
 export type Script = {
   seed: number
@@ -63,7 +66,7 @@ const pausesMs = [0, 1, 15, 15, 40, 40, 150, 500, 3 * second, 3 * second, 13 * s
 const timeoutsMs = [undefined, undefined, undefined, 30, second, 20 * second, 2 * minute]
 
 export function scriptOf(seed: number, sort: Script['sort']): Script {
-  const author = new Author(new Chance(seed), sort === 'nodes' || sort === 'rooms')
+  const author = new Author(new Chance(seed), sort)
   const starts = Object.fromEntries(machines.map((machine) => [machine, author.start(machine)]))
   return { seed, sort, starts, steps: Array.from({ length: 24 }, () => author.steps()).flat() }
 }
@@ -73,13 +76,15 @@ class Author {
   readonly #routes: Dial[]
   readonly #hasWrongClocks: boolean
   readonly #hasNames: boolean
+  readonly #hasOneServer: boolean
 
-  constructor(private readonly chance: Chance, private readonly hasOneServer: boolean) {
+  constructor(private readonly chance: Chance, private readonly sort: Script['sort']) {
+    this.#hasOneServer = sort === 'nodes' || sort === 'rooms'
     this.#hasWrongClocks = chance.odds(0.3)
     this.#hasNames = chance.odds(0.4)
     const others = chance.shuffled<[Machine, Machine]>([['ann', 'west'], ['bob', 'east'], ['east', 'west'], ['bob', 'ann']])
     const pairs: [Machine, Machine][] = [['ann', 'east'], ...others.slice(0, chance.whole(0, 3))]
-    this.#routes = pairs.filter(([, to]) => !this.hasOneServer || to === 'east').map(([from, to]) => ({
+    this.#routes = pairs.filter(([, to]) => !this.#hasOneServer || to === 'east').map(([from, to]) => ({
       from,
       to,
       labels: [chance.pick(['none', 'id', 'id', 'host']), chance.pick(['none', 'none', 'unexpected', 'id'])]
@@ -127,7 +132,7 @@ class Author {
       () => [...dial(), this.#ready(at), cut()],
       () => [cut(), ...dial(), this.#ready(at)],
       () => [cut()],
-      () => (this.hasOneServer ? [] : this.#loseOneOfTwo()),
+      () => (this.#hasOneServer ? [] : this.#loseOneOfTwo()),
       () => [{ type: 'write', at, what: 'brief' }, { type: 'settled', at, thenMs: chance.pick([40, 70 * second]) }],
       () => [cut(), this.#ready(at)],
       () => [{ type: chance.pick(['stall', 'resume', 'resume']), from, to }],
@@ -139,7 +144,26 @@ class Author {
       () => [...chance.odds(0.5) ? [this.#dial(route)] : [], this.#write(at), this.#restart(at)],
       () => [{ type: this.#hasNames && chance.odds(0.5) ? 'expect' : 'forget', at, whom: other }]
     ]
+    const hasGraphs = this.sort === 'graphs' || this.sort === 'piped-rooms'
+    if (hasGraphs)
+      choices.push(
+        () => this.#follow(at, other),
+        () => [this.#ready(at), ...this.#follow(at, other)],
+        () => this.#meetFriendOfFriend()
+      )
     return chance.pick(choices)()
+  }
+
+  /** The model knows of a follow only by the write that comes with it. */
+  #follow(at: Machine, whom: Machine): Step[] {
+    return [{ type: 'write', at, what: 'count' }, { type: 'follow', at, whom }]
+  }
+
+  /** Dials two peers, of which one has the list that brings the other into reach. */
+  #meetFriendOfFriend(): Step[] {
+    const [from, friend, third] = this.chance.shuffled([...machines]) as [Machine, Machine, Machine]
+    const dials = [third, friend].map((to) => this.#dial({ from, to }))
+    return [...this.#follow(from, friend), ...this.#follow(friend, third), this.#write(third), ...dials, this.#ready(from)]
   }
 
   /** Dials both servers, and cuts one line between its hello and its data. */
@@ -170,7 +194,9 @@ class Author {
       ...route,
       latencyMs: chance.pick([1, 10, 10, 60]),
       ...chance.odds(0.2) && { isSlow: true },
-      ...chance.odds(0.25) && { redialMs: chance.pick([0, 0, 200]) }
+      ...chance.odds(0.25) && { redialMs: chance.pick([0, 0, 200]) },
+      ...this.sort === 'one-way' && chance.odds(0.6) &&
+        { off: { at: chance.pick([route.from, route.to]), option: chance.pick(['send', 'receive'] as const) } }
     }
   }
 

@@ -13,7 +13,43 @@ function story(sort: Script['sort'], ...steps: Step[]): Script {
 /** A stream whose line dies just after the hellos. */
 const dialInVain: Step[] = [{ type: 'dial', ...route, latencyMs: 1, thenMs: 1.5 }, { type: 'cut', ...route, notice: 'none' }]
 
+/** A line that was in sync dies unnoticed, and the client dials again. */
+const quickReconnect: Step[] = [
+  { type: 'write', at: 'east', what: 'count' },
+  { type: 'dial', ...route, thenMs: 1_000 },
+  { type: 'cut', ...route, notice: 'none' },
+  { type: 'write', at: 'east', what: 'count' },
+  { type: 'dial', ...route }
+]
+
+const failedWait: Step[] = [{ type: 'ready', at: 'ann' }, { type: 'cut', ...route, notice: 'both', thenMs: 1_000 }]
+
 export const stories = {
+  'several rooms wait after a quick reconnect': story('piped-rooms', ...quickReconnect, { type: 'ready', at: 'ann' }),
+  'the new stream of several rooms fails before its greeting': story('piped-rooms', ...quickReconnect, ...failedWait),
+  'the new stream of several rooms fails just after its greeting': story(
+    'piped-rooms',
+    ...quickReconnect,
+    { type: 'write', at: 'bob', what: 'count', thenMs: 15 },
+    ...failedWait
+  ),
+  'a room that is in sync gets a stream to a second peer': story(
+    'piped-rooms',
+    { type: 'write', at: 'east', what: 'count' },
+    { type: 'write', at: 'bob', what: 'count' },
+    { type: 'dial', ...route, thenMs: 1_000 },
+    { type: 'dial', from: 'ann', to: 'bob', latencyMs: 60 },
+    { type: 'ready', at: 'ann' }
+  ),
+  "a friend's list brings a peer into reach whose stream has caught up": story(
+    'graphs',
+    ...(['ann', 'bob', 'east'] as const).map((at): Step => ({ type: 'write', at, what: 'bulk' })),
+    { type: 'follow', at: 'ann', whom: 'bob' },
+    { type: 'follow', at: 'bob', whom: 'east' },
+    { type: 'dial', ...route, isSlow: true, thenMs: 3_000 },
+    { type: 'dial', from: 'ann', to: 'bob' },
+    { type: 'ready', at: 'ann' }
+  ),
   'two older streams lead to the same host': story(
     'stores',
     { type: 'dial', ...route },
