@@ -30,6 +30,9 @@ export function buildHosts(): void {
   })
 }
 
+/** A host has not answered within its `deadlineMs`. */
+export class DeadlineError extends Error {}
+
 export class Host<Deeds extends AnyDeeds = SystemDeeds> {
   /** The time that one deed may take. */
   deadlineMs = 60_000
@@ -71,7 +74,8 @@ export class Host<Deeds extends AnyDeeds = SystemDeeds> {
     const { asked: id, deadlineMs } = this
     const answer = new Promise<never>((resolve, reject) => {
       const late = setTimeout(
-        () => this.fail(`the host ${this.name} did not come to the end of "${deed}" within ${deadlineMs / 1_000} s`),
+        () =>
+          this.fail(`the host ${this.name} did not come to the end of "${deed}" within ${deadlineMs / 1_000} s`, DeadlineError),
         deadlineMs
       )
       const over = <T>(tell: (told: T) => void) => (told: T): void => {
@@ -100,8 +104,8 @@ export class Host<Deeds extends AnyDeeds = SystemDeeds> {
     await gone
   }
 
-  private fail(why: string): void {
-    for (const { reject } of this.waiting.values()) reject(new Error(why))
+  private fail(why: string, Failure: new(message: string) => Error = Error): void {
+    for (const { reject } of this.waiting.values()) reject(new Failure(why))
     this.waiting.clear()
   }
 }

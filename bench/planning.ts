@@ -33,24 +33,11 @@ const hosts: readonly Line[] = [
     ours: 'ours',
     others: { 'epidemic-broadcast-trees': 'EBT', scuttlebutt: 'scuttlebutt' }
   },
-  {
-    what: 'Delay of one change in a quiet network, from the write to the listener at a peer; median',
-    row: 'latency',
-    unit: 'µs',
-    ours: 'ours: p50, µs',
-    others: { 'epidemic-broadcast-trees': 'EBT: p50, µs', NATS: 'NATS: p50, µs', Redis: 'Redis: p50, µs' }
-  },
+  ofLatency('Delay from a write to the listener at a peer, with a change every 5 ms, after 6,000 changes; median', 'p50, µs'),
+  ofLatency('Delay in a quiet program, with a change every 60 ms, after 300 changes; median', 'p50 of rare changes, µs'),
   { what: 'First sync of an empty host with a million counters', row: 'first', unit: 'names a second', ours: 'ours' },
-  {
-    what: 'Traffic of a reconnect with 3,000 writers, of whom one has written',
-    row: 'reconnect',
-    unit: 'bytes',
-    ours: 'ours: 3,000 writers, 1 changed, both ways',
-    others: {
-      Yjs: 'yjs: 3,000 writers, 1 changed, both ways',
-      'epidemic-broadcast-trees': 'EBT: 3,000 writers, 1 changed, both ways'
-    }
-  },
+  ofReconnect('Traffic of a reconnect with 3,000 writers, of whom one has written', 1),
+  ofReconnect('Traffic of a reconnect with 3,000 writers, of whom thirty have written', 30),
   {
     what: 'Delay of a write to all survivors, after half of eight hosts in a mesh are killed',
     row: 'mesh',
@@ -109,7 +96,11 @@ const servers: readonly Line[] = [
     ours: 'ours',
     others: { NATS: 'NATS', Redis: 'Redis' }
   },
-  ofHub('CPU of a hub for one write that 1,000 peers confirm, with `settled()`', 'a write that all confirm'),
+  ofHub(
+    'CPU of a hub for one write that 1,000 peers confirm, with `settled()`: its first nine writes',
+    'a write that all confirm, cold'
+  ),
+  ofHub('CPU of a hub for one write that 1,000 peers confirm: after 40 writes', 'a write that all confirm, warm'),
   ofHub('CPU of a hub while 1,000 peers connect and leave', 'all connect and leave'),
   {
     what: 'Start of the CLI, until its first answer',
@@ -164,7 +155,7 @@ const lists: readonly Line[] = [
     row: 'join',
     unit: 'ms',
     ours: 'a group: join',
-    others: { 'Yjs, which encrypts nothing,': 'yjs: join' }
+    others: { 'Yjs without encryption': 'yjs: join' }
   },
   {
     what: 'CPU of a browser to reload 30,000 stored messages',
@@ -232,13 +223,25 @@ const sections = {
   'A social app': social
 }
 
+function ofLatency(what: string, part: string): Line {
+  const others = { 'epidemic-broadcast-trees': `EBT: ${part}`, NATS: `NATS: ${part}`, Redis: `Redis: ${part}` }
+  return { what, row: 'latency', unit: 'µs', ours: `ours: ${part}`, others }
+}
+
+function ofReconnect(what: string, changed: number): Line {
+  const part = `3,000 writers, ${changed} changed, both ways`
+  const others = { Yjs: `yjs: ${part}`, 'epidemic-broadcast-trees': `EBT: ${part}` }
+  return { what, row: 'reconnect', unit: 'bytes', ours: `ours: ${part}`, others }
+}
+
 function ofHub(what: string, part: string): Line {
   return { what, row: 'hub', unit: 'ms', ours: `ours: ${part}`, others: { 'Socket.IO': `socket.io: ${part}` } }
 }
 
-function ofPub(what: string, unit: string, users: string, part: string): Line {
+function ofPub(what: string, unit: string, users: '600' | '6,000', part: string): Line {
   const subjectOf = (system: string): string => `${users} users: ${system}, ${part}`
-  return { what, row: 'pub', unit, ours: subjectOf('ours'), others: { Hocuspocus: subjectOf('Hocuspocus') } }
+  const others = Object.fromEntries(['Hocuspocus', 'Hocuspocus storing each message'].map((name) => [name, subjectOf(name)]))
+  return { what, row: users === '600' ? 'pub' : 'large-pub', unit, ours: subjectOf('ours'), others }
 }
 
 function ofRestart(what: string, part: string): Line[] {

@@ -18,6 +18,20 @@ export function ratioText(ratio: number): string {
   return ratio.toLocaleString('en', { minimumSignificantDigits: 2, maximumSignificantDigits: 2 })
 }
 
+/** The larger median divided by the smaller one. */
+export function factorOf(one: Figure, other: Figure): number {
+  return Math.max(ratioOf(one, other), ratioOf(other, one))
+}
+
+export type Standing = 'better than' | 'level with' | 'worse than'
+
+/** A factor that is printed as 1.0 or 1.1 is a tie, because runs differ by more. Of a rate, more is better. */
+export function standingOf(ours: Figure, rival: Figure, isRate: boolean): Standing {
+  const difference = median(ours.runs) - median(rival.runs)
+  if (difference === 0 || ['1.0', '1.1'].includes(ratioText(factorOf(ours, rival)))) return 'level with'
+  return difference > 0 === isRate ? 'better than' : 'worse than'
+}
+
 /** How many runs stand behind these figures, as in "3" or "3 to 9". */
 export function runsText(figures: readonly Figure[]): string {
   const counts = figures.map(({ runs }) => runs.length)

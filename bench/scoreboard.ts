@@ -4,7 +4,7 @@
  */
 import { median, type Figure } from './figures.js'
 import type { Result } from './results.js'
-import { machinesText, medianText, ratioOf, ratioText, runsText } from './rounded.js'
+import { factorOf, machinesText, medianText, ratioText, runsText, standingOf } from './rounded.js'
 
 /** How to read the figures of a row that has rivals. */
 type Contest = {
@@ -22,7 +22,7 @@ type Contest = {
 const contests: Record<string, Contest> = {
   store: { title: 'Changes from one host to another, on different names', rates: /^changes\/s/ },
   increments: { title: 'Increments of the same 1,000 names', rates: /^increments\/s/ },
-  latency: { title: 'Delay of one change in a quiet network' },
+  latency: { title: 'Delay of one change, with one every 5 ms; rare changes come every 60 ms, in a new process' },
   ring: { title: 'Eight hosts at 1,000 changes a second' },
   saturated: { title: 'Eight hosts at full speed', rates: /./ },
   reconnect: { title: 'Bytes of a reconnect; rivals hold a tenth of our names or fewer, but as many writers' },
@@ -37,6 +37,7 @@ const contests: Record<string, Contest> = {
   },
   rooms: { title: 'A phone and a pub with many small rooms' },
   pub: { title: 'A pub that serves groups of four' },
+  'large-pub': { title: 'The same pub with ten times as many users' },
   join: { title: 'A page that fetches 30,000 messages, in ms of CPU or of elapsed time', ours: /^a (group|room)/ },
   mesh: { title: 'A mesh whose hosts know one address' },
   visits: { title: 'Visits of pages that read a counter and add one', rates: /visits\/s/ },
@@ -48,7 +49,7 @@ const contests: Record<string, Contest> = {
   import: { title: 'First import of the package, in ms of CPU', ours: /^pull-gossip.*/ },
   size: { title: 'What a page loads, in bytes after gzip', ours: /^ours, .*/ },
   peers: { title: 'A server with 1,000 idle peers' },
-  hub: { title: 'A hub with 1,000 peers, in ms of its CPU' },
+  hub: { title: 'A hub with 1,000 peers, in ms of its CPU; cold are its first nine writes, and warm those after 40' },
   query: { title: 'Queries among many counters', derived: / \/ / },
   records: { title: 'Long lists of records', ours: /^our(s| views| timeline's views| timeline)/ }
 }
@@ -105,17 +106,6 @@ function rivalsOf(ours: Figure, figures: readonly Figure[], contest: Contest): {
     .filter((figure) => figure.subject.startsWith(before) && figure.subject.endsWith(after))
     .map((figure) => ({ name: figure.subject.slice(before.length, figure.subject.length - after.length), figure }))
     .filter(({ name }) => !noRival.test(name))
-}
-
-function standingOf(ours: Figure, rival: Figure, isRate: boolean): typeof standings[number] {
-  const difference = median(ours.runs) - median(rival.runs)
-  if (difference === 0 || ratioText(factorOf(ours, rival)) === '1.0') return 'level with'
-  return difference > 0 === isRate ? 'better than' : 'worse than'
-}
-
-/** The larger median divided by the smaller one. */
-function factorOf(one: Figure, other: Figure): number {
-  return Math.max(ratioOf(one, other), ratioOf(other, one))
 }
 
 /** There is no factor if one of the figures is zero or less. */

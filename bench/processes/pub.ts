@@ -7,7 +7,11 @@ import { setTimeout } from 'node:timers/promises'
 import { cpuMs, serve } from '../deeds.js'
 import type { Room, Say } from '../pubs/chat.js'
 
-const systems = { ours: () => import('../pubs/ours.js'), Hocuspocus: () => import('../pubs/hocuspocus.js') }
+const systems = {
+  'ours': async () => (await import('../pubs/ours.js')).chat,
+  'Hocuspocus': async () => (await import('../pubs/hocuspocus.js')).chatWith({}),
+  'Hocuspocus storing each message': async () => (await import('../pubs/hocuspocus.js')).chatWith({ debounce: 0 })
+}
 
 export type PubSystem = keyof typeof systems
 
@@ -25,7 +29,7 @@ fs.fdatasync = new Proxy(fs.fdatasync, {
 })
 syncBuiltinESMExports()
 
-const { chat } = await systems[process.argv[2] as PubSystem]()
+const chat = await systems[process.argv[2] as PubSystem]()
 
 /** The users of one room, who speak in turn. */
 class Circle {

@@ -1,6 +1,6 @@
 /**
- * Runs Hocuspocus with SQLite, and its providers. It forwards a message at once, and stores the
- * whole document two to ten seconds later.
+ * Runs Hocuspocus with SQLite, and its providers. It forwards a message at once. By default it stores
+ * the whole document two to ten seconds later, and with `debounce: 0` after each message.
  */
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
@@ -11,12 +11,12 @@ import { Server } from '@hocuspocus/server'
 import { WebSocket } from 'ws'
 import { timeoutMs, type Chat } from './chat.js'
 
-export const chat: Chat = {
+export const chatWith = (options: { debounce?: number }): Chat => ({
   createRoom: async () => ({ name: crypto.randomUUID(), secret: '', ticket: '' }),
 
   async listen(folder) {
-    const extensions = [new SQLite({ database: join(folder, 'rooms.sqlite') })]
-    const { httpServer } = new Server({ quiet: true, timeout: timeoutMs, extensions })
+    const extensions = [new SQLite({ database: join(folder, `${crypto.randomUUID()}.sqlite`) })]
+    const { httpServer } = new Server({ ...options, quiet: true, timeout: timeoutMs, extensions })
     await once(httpServer.listen(0, '127.0.0.1'), 'listening')
     return (httpServer.address() as AddressInfo).port
   },
@@ -32,4 +32,4 @@ export const chat: Chat = {
     await new Promise<void>((resolve) => provider.on('synced', resolve))
     return (name, message) => messages.set(name, message)
   }
-}
+})

@@ -4,14 +4,18 @@
  */
 import { setTimeout } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
-import { median, ratio, type Outcome } from '../figures.js'
+import { atMost, median, ratio, type Outcome } from '../figures.js'
 import type { Deeds as HubDeeds } from '../processes/hub.js'
 import type { Deeds as SpokeDeeds } from '../processes/spokes.js'
 
-const [write, turnover, idle] = ['a write that all confirm', 'all connect and leave', 'an idle second']
+const [cold, warm] = ['a write that all confirm, cold', 'a write that all confirm, warm']
+const [turnover, idle] = ['all connect and leave', 'an idle second']
 
-/** How many writes are timed, and the pause before each. */
-const [writesCount, quietMs] = [9, 500]
+/** How many writes are timed for each figure, and the pause before each. */
+const [timedCount, quietMs] = [9, 500]
+
+/** The cold writes are the hub's first. The warm writes follow this many. */
+const warmUpCount = 40
 
 export async function hub(bench: Bench): Promise<Outcome> {
   const count = bench.size(1_000, 120)
@@ -20,14 +24,16 @@ export async function hub(bench: Bench): Promise<Outcome> {
     'CPU-ms',
     (system) => measure(bench, system, count)
   )
-  const toRival = (what: string) =>
-    ratio(`${what}: ours / socket.io`, figures.get(`ours: ${what}`), figures.get(`socket.io: ${what}`))
+  const toRival = (what: string) => {
+    const aim = what === warm ? atMost(1.8) : null
+    return ratio(`${what}: ours / socket.io`, figures.get(`ours: ${what}`), figures.get(`socket.io: ${what}`), aim)
+  }
   return {
     row: 'hub',
     title: `a hub with ${count.toLocaleString('en')} peers`,
     figures: [...figures.values()],
     notes,
-    verdicts: [write, turnover, idle].flatMap(toRival)
+    verdicts: [cold, warm, turnover, idle].flatMap(toRival)
   }
 }
 
@@ -47,8 +53,9 @@ async function measure(bench: Bench, system: string, count: number): Promise<Rec
   const idleMs = await cpuOf(() => setTimeout(idleSeconds * 1_000))
 
   const writesMs: number[] = []
-  while (writesMs.length < writesCount) {
-    await setTimeout(quietMs)
+  while (writesMs.length < warmUpCount + timedCount) {
+    const isTimed = writesMs.length < timedCount || writesMs.length >= warmUpCount
+    if (isTimed) await setTimeout(quietMs)
     let confirmed = 0
     writesMs.push(await cpuOf(async () => confirmed = await server.do('write')))
     const holding = await peers.do('holding', writesMs.length)
@@ -57,5 +64,10 @@ async function measure(bench: Bench, system: string, count: number): Promise<Rec
   }
 
   const leaveMs = await cpuOf(() => Promise.all([peers.do('leave'), server.do('empty')]))
-  return { [write]: median(writesMs), [turnover]: connectMs + leaveMs, [idle]: idleMs / idleSeconds }
+  return {
+    [cold]: median(writesMs.slice(0, timedCount)),
+    [warm]: median(writesMs.slice(warmUpCount)),
+    [turnover]: connectMs + leaveMs,
+    [idle]: idleMs / idleSeconds
+  }
 }

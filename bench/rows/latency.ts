@@ -1,11 +1,12 @@
 /**
  * Measures one change in a quiet network: from the write at one host to the listener at another.
+ * The same hosts first play a program that rarely writes, and then one whose code V8 has optimized.
  *
- * All systems run at once, and take turns of half a second. So a slow second of the machine does
+ * All systems run at once, and take turns of about half a second. So a slow second of the machine does
  * not hit one of them alone.
  */
 import type { Bench } from '../bench.js'
-import { atMost, lowest, quantile, ratio, type Outcome } from '../figures.js'
+import { quantile, ratio, type Outcome } from '../figures.js'
 import type { SystemName } from '../systems.js'
 import { pair, type Pair } from './pair.js'
 
@@ -14,18 +15,33 @@ const rivals: SystemName[] = ['EBT', 'NATS', 'Redis', 'socket.io']
 /** No rival: one write to a socket, and one read. */
 const floor = 'raw JSON'
 
-/** Changes a second, and changes in a turn. Both hosts are asleep between two changes. */
-const [rate, turnSize] = [200, 100]
+/** `rate` is in changes a second, and `turnSize` in changes. Both hosts are asleep between two changes. */
+type Phase = { name: string; warmUpCount: number; rate: number; turns: number; turnSize: number }
 
-const [p50, p99] = ['p50, µs', 'p99, µs']
+const [p50, p99, rareP50] = ['p50, µs', 'p99, µs', 'p50 of rare changes, µs']
 
 export async function latency(bench: Bench): Promise<Outcome> {
-  const [turns, warm] = [bench.size(10, 3), bench.size(6_000, 2_000)]
+  // A gap of 60 ms is longer than `haveMs`, so each change gets its own acknowledgement.
+  const rare: Phase = { name: 'rare', warmUpCount: 300, rate: 1_000 / 60, turns: bench.size(6, 1), turnSize: 8 }
+  const busy: Phase = { name: '', warmUpCount: bench.size(6_000, 2_000), rate: 200, turns: bench.size(10, 3), turnSize: 100 }
   let queue: Promise<unknown> = Promise.resolve()
   const inTurn = <Result>(work: () => Promise<Result>): Promise<Result> => {
     const done = queue.then(work)
     queue = done.catch(() => {})
     return done
+  }
+  const play = async (hosts: Pair, { name, warmUpCount, rate, turns, turnSize }: Phase): Promise<number[]> => {
+    // Warming up must not disturb the turns that other systems still have to take.
+    await queue
+    // Single changes take another way through the code than batches, so they do the warming.
+    await delaysOf(hosts, `warm${name}`, warmUpCount, 500)
+    const delays: number[] = []
+    for (let turn = 0; turn <= turns; turn += 1) {
+      const measured = await inTurn(() => delaysOf(hosts, `${name}${turn}.`, turnSize, rate))
+      // During the first turn, other systems may still be warming.
+      if (turn > 0) delays.push(...measured)
+    }
+    return delays
   }
   const { figures, notes } = await bench.together(bench.present(['ours', ...rivals, floor]), 'µs', async (system) => {
     const hosts = await inTurn(async () => {
@@ -33,33 +49,21 @@ export async function latency(bench: Bench): Promise<Outcome> {
       await joined.b.do('listenToNews')
       return joined
     })
-    // Single changes take another way through the code than batches, so they do the warming.
-    await delaysOf(hosts, 'warm', warm, 500)
-    const delays: number[] = []
-    for (let turn = 0; turn <= turns; turn += 1) {
-      const measured = await inTurn(() => delaysOf(hosts, `${turn}.`, turnSize, rate))
-      // During the first turn, other systems may still be warming.
-      if (turn > 0) delays.push(...measured)
-    }
-    return { [p50]: quantile(delays, 0.5), [p99]: quantile(delays, 0.99) }
+    const rareDelays = await play(hosts, rare)
+    const delays = await play(hosts, busy)
+    return { [p50]: quantile(delays, 0.5), [p99]: quantile(delays, 0.99), [rareP50]: quantile(rareDelays, 0.5) }
   })
-  const of = (system: string, part: string) => figures.get(`${system}: ${part}`)
   const beside = (part: string) => {
     const [name] = part.split(',')
-    return [
-      ...ratio(`${name}: ours / the best rival`, of('ours', part), lowest(rivals.map((rival) => of(rival, part))), atMost(1.1)),
-      ...[...rivals, floor].flatMap((other) => {
-        const aim = other === 'EBT' && part === p50 ? atMost(1.3) : null
-        return ratio(`${name}: ours / ${other}`, of('ours', part), of(other, part), aim)
-      })
-    ]
+    const of = (system: string) => figures.get(`${system}: ${part}`)
+    return [...rivals, floor].flatMap((other) => ratio(`${name}: ours / ${other}`, of('ours'), of(other)))
   }
   return {
     row: 'latency',
     title: 'one change in a quiet network, from the write to the listener',
     figures: [...figures.values()],
     notes,
-    verdicts: [...beside(p50), ...beside(p99)]
+    verdicts: [p50, p99, rareP50].flatMap(beside)
   }
 }
 

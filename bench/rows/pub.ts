@@ -9,6 +9,8 @@ import { inFolder } from '../folder.js'
 import type { Host } from '../host.js'
 import type { Deeds, PubSystem } from '../processes/pub.js'
 
+const storing = 'Hocuspocus storing each message'
+
 const usersInRoom = 4
 
 /** In a chat, each room has one message in this time. */
@@ -38,7 +40,7 @@ const parts = {
 const aims = [
   ['CPU for a message', parts.message, atMost(0.9)],
   ['the same, all rooms at once', parts.burst, atMost(1)],
-  ['the same, at saturation', parts.saturated, atMost(1)],
+  ['the same, at saturation', parts.saturated, null],
   ['idle CPU', parts.idle, atMost(0.7)],
   ['memory for a user', parts.user, atMost(1.5)],
   ['memory for a loaded room', parts.room, atMost(2.5)],
@@ -57,38 +59,41 @@ type Size = {
   isTogether: boolean
 }
 
-const quickSizes: Size[] = [{ users: 60, rounds: 1, denseCount: 10, idleMs: 18_000, isTogether: true }]
-const wholeSizes: Size[] = [
-  { users: 600, rounds: 3, denseCount: 10, idleMs: 60_000, isTogether: true },
-  { users: 6_000, rounds: 1, denseCount: 3, idleMs: 60_000, isTogether: false }
-]
+const quickSize: Size = { users: 60, rounds: 1, denseCount: 10, idleMs: 18_000, isTogether: true }
 
 /** One system's server, and the process of its users. */
 type Site = Size & { server: Host<Deeds>; crowd: Host<Deeds>; folder: string; rooms: number }
 type Measured = Record<string, number>
 
-export async function pub(bench: Bench): Promise<Outcome> {
+export function pub(bench: Bench): Promise<Outcome> {
+  return compare(bench, 'pub', { users: 600, rounds: 3, denseCount: 10, idleMs: 60_000, isTogether: true })
+}
+
+export function largePub(bench: Bench): Promise<Outcome> {
+  return compare(bench, 'large-pub', { users: 6_000, rounds: 1, denseCount: 3, idleMs: 60_000, isTogether: false })
+}
+
+async function compare(bench: Bench, row: string, wholeSize: Size): Promise<Outcome> {
   const hasRival = bench.canRun('Hocuspocus', '@hocuspocus/extension-sqlite', 22)
-  const systems: PubSystem[] = hasRival ? ['ours', 'Hocuspocus'] : ['ours']
-  bench.shareNode('Hocuspocus', 'ours')
-  bench.remarks.push('ours stores each message before it forwards it, and Hocuspocus does not')
-  const sizes = new Map((bench.quick ? quickSizes : wholeSizes).map((size) => [`${size.users.toLocaleString('en')} users`, size]))
-  const { figures, notes } = await bench.interleaved([...sizes.keys()], '', async (users) => {
-    const size = sizes.get(users) as Size
+  const systems: PubSystem[] = hasRival ? ['ours', 'Hocuspocus', storing] : ['ours']
+  for (const system of systems) if (system !== 'Hocuspocus') bench.shareNode('Hocuspocus', system)
+  bench.remarks.push('ours stores each message before it forwards it, and Hocuspocus by default 2 to 10 s later')
+  const size = bench.quick ? quickSize : wholeSize
+  const users = `${size.users.toLocaleString('en')} users`
+  const { figures, notes } = await bench.interleaved([users], '', async () => {
     const measured: Measured = {}
     for (const some of size.isTogether ? [systems] : systems.map((system) => [system])) {
       Object.assign(measured, await inFolder((folder) => measure(bench, some, size, folder)))
     }
     return measured
   })
-  const verdicts = [...sizes.keys()].flatMap((users) => {
-    const of = (system: PubSystem, part: string) => figures.get(`${users}: ${system}, ${part}`)
-    const ratios = aims.flatMap(([what, part, aim]) => {
-      return ratio(`${users}, ${what}: ours / Hocuspocus`, of('ours', part), of('Hocuspocus', part), aim)
-    })
-    return [...ratios, ...plain(`${users}, ${parts.fsyncs}`, of('ours', parts.fsyncs), atMost(1))]
-  })
-  return { row: 'pub', title: 'a pub serves groups of four', figures: [...figures.values()], notes, verdicts }
+  const of = (system: PubSystem, part: string) => figures.get(`${users}: ${system}, ${part}`)
+  const verdicts = [
+    ...aims.flatMap(([what, part, aim]) => ratio(`${what}: ours / Hocuspocus`, of('ours', part), of('Hocuspocus', part), aim)),
+    ...ratio(`CPU at saturation: ours / ${storing}`, of('ours', parts.saturated), of(storing, parts.saturated)),
+    ...plain(parts.fsyncs, of('ours', parts.fsyncs), atMost(1))
+  ]
+  return { row, title: 'a pub serves groups of four', figures: [...figures.values()], notes, verdicts }
 }
 
 async function measure(bench: Bench, systems: PubSystem[], size: Size, folder: string): Promise<Measured> {

@@ -34,6 +34,9 @@ export async function reconnect(bench: Bench): Promise<Outcome> {
   const crowded = await manyWriters(bench)
   const of = (part: string): number[] => figures.get(`ours: ${part}`)?.runs ?? []
   const [quiet, ten] = [of('nothing changed, out'), of('10 changed, out')]
+  const aimOf = (what: string, bytesMax: number) => {
+    return plain(`ours, ${what}`, crowded.figures.get(`ours: ${what}, both ways`), atMost(bytesMax))
+  }
   // The names of the hosts, "alpha" and "beta", are 9 bytes; each of the ten names 16.
   return {
     row: 'reconnect',
@@ -50,7 +53,8 @@ export async function reconnect(bench: Bench): Promise<Outcome> {
         ten.map((bytes, run) => (bytes - (quiet[run] ?? 0)) / 10 - 16),
         { sense: '<=', at: 25 }
       ),
-      ...plain('ours, 3,000 writers, 1 changed', crowded.figures.get('ours: 3,000 writers, 1 changed, both ways'), atMost(28_000))
+      ...aimOf('3,000 writers, 1 changed', 1_300),
+      ...aimOf('3,000 writers, 30 changed', 12_000)
     ]
   }
 }

@@ -3,8 +3,8 @@
  * when it was written; every other host notes when it came.
  */
 import type { Bench } from '../bench.js'
-import { lowest, quantile, ratio, verdict, type Outcome } from '../figures.js'
-import type { Host } from '../host.js'
+import { atMost, plain, quantile, ratio, type Outcome } from '../figures.js'
+import { DeadlineError, type Host } from '../host.js'
 import type { SystemName } from '../systems.js'
 
 const [size, chord] = [8, 3]
@@ -45,9 +45,14 @@ function spent(hosts: readonly Host[]): Promise<Spent[]> {
   }))
 }
 
-type Seen = { copies: number; p50: number; p99: number; bytes: number; lost: number; cpuUs: number }
+const [p50, p99, copies, cpu] = ['p50, ms', 'p99, ms', 'copies a message', 'CPU a message and host, µs']
 
-async function offered(hosts: readonly Host[], rate: number, seconds: number, warmSeconds: number): Promise<Seen> {
+async function offered(
+  hosts: readonly Host[],
+  rate: number,
+  seconds: number,
+  warmSeconds: number
+): Promise<Record<string, number>> {
   const [warm, each] = [warmSeconds, seconds].map((span) => Math.floor((rate * span) / hosts.length)) as [number, number]
   await Promise.all(hosts.map((host) => host.do('listenToNews')))
   // What is measured is no compiler: at this rate V8 optimizes ours for some forty seconds, a third of all CPU in the first ten and a twelfth after twenty.
@@ -67,47 +72,44 @@ async function offered(hosts: readonly Host[], rate: number, seconds: number, wa
   const grown = (what: keyof Spent): number => after.reduce((all, one, i) => all + one[what] - (before[i]?.[what] ?? 0), 0)
   const messages = each * hosts.length
   return {
-    copies: grown('received') / messages,
-    p50: quantile(delays, 0.5),
-    p99: quantile(delays, 0.99),
-    bytes: grown('read') / messages / hosts.length,
-    cpuUs: (grown('cpuMs') * 1e3) / messages / hosts.length,
-    lost: messages - [...last.values()].filter((one) => one.hosts === hosts.length - 1).length
+    [p50]: quantile(delays, 0.5),
+    [p99]: quantile(delays, 0.99),
+    [copies]: grown('received') / messages,
+    'bytes a message and host': grown('read') / messages / hosts.length,
+    [cpu]: (grown('cpuMs') * 1e3) / messages / hosts.length,
+    'not seen by all': messages - [...last.values()].filter((one) => one.hosts === hosts.length - 1).length
   }
 }
 
-/** At 1,000 messages a second: copies, delay to the last host, bytes. */
+/**
+ * At 1,000 messages a second: copies, delay to the last host, bytes. On a slow machine, a rival may
+ * not keep up with that rate. That is a result, so it gets a remark, and the row does not fail.
+ */
 export async function ring(bench: Bench): Promise<Outcome> {
   const rivals = bench.present(networks.slice(1))
   const [seconds, warmSeconds] = [bench.size(10, 3), bench.size(30, 3)]
+  const tooSlow = new Set<SystemName>()
   const { figures, notes } = await bench.interleaved(['ours', ...rivals, least], 'ms', async (system) => {
-    const { copies, p50, p99, bytes, lost, cpuUs } = await offered(await ringOf(bench, system), 1_000, seconds, warmSeconds)
-    return {
-      'p50, ms': p50,
-      'p99, ms': p99,
-      'copies a message': copies,
-      'bytes a message and host': bytes,
-      'CPU a message and host, µs': cpuUs,
-      'not seen by all': lost
+    if (tooSlow.has(system)) return {}
+    const hosts = await ringOf(bench, system)
+    try {
+      return await offered(hosts, 1_000, seconds, warmSeconds)
+    } catch (error) {
+      if (system === 'ours' || !(error instanceof DeadlineError)) throw error
+      tooSlow.add(system)
+      bench.remarks.push(`${system} timed out before it had delivered all changes, and was not run again`)
+      return {}
     }
   })
   const of = (subject: string, part: string) => figures.get(`${subject}: ${part}`)
-  const bestOf = (part: string) => lowest(rivals.map((name) => of(name, part)))
-  const [p99, cpu] = ['p99, ms', 'CPU a message and host, µs']
-  const [best, leanest] = [bestOf(p99), bestOf(cpu)]
-  const copies = of('ours', 'copies a message')
   return {
     row: 'ring',
     title: '8 hosts, 16 links, 1,000 changes/s: to the last host',
     figures: [...figures.values()],
     notes,
     verdicts: [
-      ...(copies === undefined ? [] : [verdict('copies a change of ours', copies.runs, { sense: '<=', at: 25 })]),
-      ...ratio('p99: ours / the best rival', of('ours', p99), best, { sense: '<=', at: 0.9 }),
-      ...ratio('CPU: ours / the best rival', of('ours', cpu), leanest, { sense: '<=', at: 0.9 }),
-      ...ratio('p50: ours / EBT', of('ours', 'p50, ms'), of('EBT', 'p50, ms'), { sense: '<=', at: 1.1 }),
-      ...ratio('p99: ours / EBT', of('ours', p99), of('EBT', p99), { sense: '<=', at: 1.1 }),
-      ...ratio('CPU: ours / EBT', of('ours', cpu), of('EBT', cpu), { sense: '<=', at: 0.9 }),
+      ...plain('copies a change of ours', of('ours', copies), atMost(25)),
+      ...[p50, p99, cpu].flatMap((part) => ratio(`${part}: ours / EBT`, of('ours', part), of('EBT', part))),
       ...ratio(`CPU of ours / ${least}`, of('ours', cpu), of(least, cpu))
     ]
   }

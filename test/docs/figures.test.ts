@@ -84,7 +84,6 @@ test('the ratios match the last full benchmark', (t) => {
   const accounts = pageOf('docs/recipes/accounts.md').text
   t.equal(accounts, renewed(accounts, 'capacity', capacityOf(outcomes)), 'and those of a page')
   t.equal(readme.text, renewed(readme.text, 'headline', headlineOf(outcomes)), 'and so do those of the README')
-  t.equal(headlineOf(outcomes).match(/\d times as/g)?.length, 11, 'which lacks none of its ratios')
   t.end()
 })
 
@@ -97,8 +96,36 @@ function resultOf(row: string, unit: string, runsBySubject: Record<string, numbe
 test('the README, the manual and the scoreboard divide the same medians when single runs have other ratios', (t) => {
   const results = [resultOf('store', 'changes/s', { ours: [100, 400, 900], yjs: [100, 50, 200], Loro: [800] })]
   t.match(planningOf(results), /\| 400 a second \| Yjs 100; Loro 800 \| 1 to 3 \|/)
-  t.match(headlineOf(results), /faster.*: 4\.0 times as many as Yjs\..*slower.*: 0\.50 times as many as Loro\./s)
+  t.match(headlineOf(results), /better.*: 4\.0 times as many as Yjs\..*worse.*: 0\.50 times as many as Loro\./s)
   t.ok(ratiosOf(results).includes('| changes/s | 400 | yjs 100 (4.0 ×) |  | Loro 800 (2.0 ×) | 1 to 3 |'))
+  t.end()
+})
+
+test('the README lacks none of its ratios when no recorded result is a tie', (t) => {
+  const apart = outcomes.map((result) => ({
+    ...result,
+    figures: result.figures.map((figure) => ({ ...figure, runs: [/^(ours|a group)/.test(figure.subject) ? 2 : 1] }))
+  }))
+  t.equal(headlineOf(apart).match(/2\.0 times as/g)?.length, 18)
+  t.end()
+})
+
+test('the README and the scoreboard name no winner when a ratio is printed as 0.9 to 1.1', (t) => {
+  for (const [ours, isTie] of [[86, false], [90, true], [100, true], [110, true], [114, true], [116, false]] as const) {
+    const results = [resultOf('peers', 'ms', { ours: [ours], NATS: [100] })]
+    const isLevel = /\| {2}\| NATS [^|]+\| {2}\|/.test(ratiosOf(results))
+    t.deepEqual([headlineOf(results).includes('NATS'), isLevel], [!isTie, isTie], `${ours} to 100`)
+  }
+  t.end()
+})
+
+test('the README gives a range when a hub was measured cold and warm, and one ratio when only cold', (t) => {
+  const writes = (when: string, ms: number) => ({
+    [`ours: a write that all confirm, ${when}`]: [ms],
+    [`socket.io: a write that all confirm, ${when}`]: [10]
+  })
+  t.match(headlineOf([resultOf('hub', 'ms', writes('cold', 30))]), /: 3\.0 times/)
+  t.match(headlineOf([resultOf('hub', 'ms', { ...writes('cold', 30), ...writes('warm', 20) })]), /: 2\.0 to 3\.0 times/)
   t.end()
 })
 
