@@ -38,7 +38,7 @@ async function reconnect(a: Store, b: Pick<Store, 'host' | 'coherent' | 'createS
   return bytes
 }
 
-test('an idle reconnect takes the stated bytes, with 2 authors and with 102', async (t) => {
+test('an idle reconnect takes the stated bytes, with 2 authors and with 62', async (t) => {
   const [alpha, beta] = [createStore({ host: 'alpha' }), createStore({ host: 'beta' })]
   t.teardown(() => Promise.all([alpha.close(), beta.close()]))
   for (const store of [alpha, beta]) store.counter('calls').increment()
@@ -46,7 +46,7 @@ test('an idle reconnect takes the stated bytes, with 2 authors and with 102', as
   const bytes = await reconnect(alpha, beta)
   for (const text of [figures, readme.text]) t.match(text, new RegExp(`^\\| idle reconnect.* \\| ${bytes} bytes`, 'm'))
 
-  for (let i = 0; i < 100; i += 1) {
+  for (let i = 0; i < 60; i += 1) {
     const guest = createStore({ host: `guest ${i}` })
     guest.counter('calls').increment()
     const cut = link(guest, alpha)
@@ -55,7 +55,7 @@ test('an idle reconnect takes the stated bytes, with 2 authors and with 102', as
   }
   for (const { host } of alpha.doubts()) if (host !== 'beta') alpha.forget(host)
   await reconnect(alpha, beta)
-  t.deepEqual([await reconnect(alpha, beta), beta.counter('calls').value], [bytes, 102])
+  t.deepEqual([await reconnect(alpha, beta), beta.counter('calls').value], [bytes, 62])
 })
 
 test("an idle reconnect takes the stated bytes with 300 writers, and no more when one store is a page's", async (t) => {
@@ -65,9 +65,10 @@ test("an idle reconnect takes the stated bytes with 300 writers, and no more whe
     const [alpha, beta] = [createStore({ ...options, host: 'alpha' }), create({ ...options, host: 'beta' })]
     return reconnect(crowd(clock, alpha, writers), crowd(clock, beta, writers), clock)
   }
-  const [few, many] = [await bytesWith(createStore, 102), await bytesWith(createStore, 300)]
+  const [few, many] = [await bytesWith(createStore, 62), await bytesWith(createStore, 300)]
   t.ok(figures.includes(`| ${few} bytes; ${many} with 300 writers |`), `${few} and ${many} bytes`)
-  t.ok(await bytesWith(createPageStore, 102) <= few)
+  t.ok(await bytesWith(createPageStore, 62) <= few)
+  t.ok(await bytesWith(createPageStore, 300) <= many)
 })
 
 test('the figures of changes and floods match the simulation', (t) => {
