@@ -68,7 +68,7 @@ export class AckWaiter {
     const hosts = this.#waits.until(wait, timeoutMs)
     // Peers delay their acknowledgements unless they are asked.
     if (this.#waits.has(wait)) {
-      for (const { sender, sends } of this.core.replica.sessions) if (sends) sender.requestAck()
+      for (const { sender, sends } of this.core.replica.sessions) if (sends) sender.requestPlainAck()
     }
     return hosts
   }

@@ -1,6 +1,9 @@
 /**
  * Tracks the *ack request*, which asks for the peer's version vector when a caller awaits an
  * acknowledgement. A ping follows the request, and its echo shows that the peer has received both.
+ *
+ * A ping costs two more frames and a checksum, so a caller that needs only the acknowledgement sends
+ * a *plain* request, without one. Nothing then shows which of the peer's vectors is the answer.
  */
 export class AckRequest {
   /** `queued`: the frame is built, and may still wait for the journal. */
@@ -13,17 +16,25 @@ export class AckRequest {
   #queuedMoves = 0
   /** The oldest request whose answer was not taken yet; null if there is none. */
   #open: { pingAt: number; moves: number } | null = null
+  #isPlainWanted = false
+  /** `log.moves` at the oldest plain request since the peer's last claim; null if there is none. */
+  #plainMoves: number | null = null
 
   /** @param claimedMoves returns `log.moves` at this host's last claim */
   constructor(private readonly claimedMoves: () => number) {}
 
-  /** Whether a request is still to be sent, or to be answered. */
+  /** Whether a request with a ping is still to be sent, or to be answered. */
   get isOpen(): boolean {
     return this.#state !== 'sent' || this.#open !== null
   }
 
   /** Whether a caller waits, and the request is not built yet. */
   get isWanted(): boolean {
+    return this.needsPing || this.#isPlainWanted
+  }
+
+  /** Whether such a caller needs more than a plain request. */
+  get needsPing(): boolean {
     return this.#state === 'wanted'
   }
 
@@ -31,7 +42,24 @@ export class AckRequest {
     this.#state = 'wanted'
   }
 
+  wantPlain(): void {
+    this.#isPlainWanted = true
+  }
+
+  queuePlain(moves: number): void {
+    this.#isPlainWanted = false
+    this.#plainMoves ??= moves
+  }
+
+  /** Call at each claim of the peer. Returns the `moves` of the plain request that it probably answers. */
+  takePlainAnswer(): number | null {
+    const moves = this.#plainMoves
+    this.#plainMoves = null
+    return moves
+  }
+
   queue(): void {
+    this.#isPlainWanted = false
     this.#state = 'queued'
     this.#queuedMoves = this.claimedMoves()
   }
@@ -40,7 +68,7 @@ export class AckRequest {
   send(pingAt: number): void {
     this.#firstPingAt = Math.min(this.#firstPingAt, pingAt)
     this.#open ??= { pingAt, moves: this.#queuedMoves }
-    if (this.isWanted) return
+    if (this.needsPing) return
     this.#state = 'sent'
     this.#pingAt = pingAt
   }

@@ -6,7 +6,7 @@
  * would then never come. So this host does for that author what a new session would do: it sends
  * what is unacknowledged, claims again, and asks for the peer's entry.
  *
- * It acts only on the answer to an ack request, because no acknowledgement is in transit then.
+ * It acts only on the answer to an ack request with a ping, because no acknowledgement is in transit then.
  * It confirms nothing itself: only the peer's vector does.
  */
 import type { Author } from '../log/author.js'
@@ -34,7 +34,7 @@ export class AckRetry {
     // A peer that sends no changes answers no ack request, but has sent its vector by now.
     if (!session.receives) this.answered(peer, this.#lookedAt)
     // `lag` visits only the authors that have changed, and `#unacknowledged` may visit all.
-    const isOverdue = sender.isServed && !this.#isHindered && peer.lag > 0 &&
+    const isOverdue = sender.isServed && !this.isHindered && peer.lag > 0 &&
       this.#unacknowledged(peer, this.#lookedMoves).length > 0
     this.#lookedAt = heartbeat.sentAt
     this.#lookedMoves = log.moves
@@ -44,8 +44,9 @@ export class AckRetry {
   /** Call when the peer has acknowledged all that it got before the ping `echoedTo`. */
   answered(peer: Peer, echoedTo: number): void {
     const { refusals, sender } = this.session
+    this.checkPlainAnswer(peer)
     const moves = sender.ackSender.ackRequest.takeAnswer(echoedTo)
-    if (moves === null || this.#isHindered) return
+    if (moves === null || this.isHindered) return
     const before = this.#tries
     const again = [...before ?? []].flatMap(([author, tries]) => (tries < triesMax && peer.lagOf(author) > 0 ? [author] : []))
     const authors = [...this.#unacknowledged(peer, moves), ...again]
@@ -56,6 +57,15 @@ export class AckRetry {
     refusals.askFor(authors.map(({ id }) => id))
     for (const author of this.#tries.keys()) this.#sendAgain(author, peer)
     sender.requestAck()
+  }
+
+  /** The peer's claim may have crossed a plain request. So if something is missing, this asks again with a ping. */
+  private checkPlainAnswer(peer: Peer): void {
+    const { sender } = this.session
+    const moves = sender.ackSender.ackRequest.takePlainAnswer()
+    if (moves === null || peer.lag === 0 || this.isHindered) return
+    if (this.#unacknowledged(peer, moves).length > 0) sender.requestAck()
+    else this.#checkedMoves = moves
   }
 
   /** The claim must follow the changes, because the peer may really have lost them. */
@@ -69,7 +79,7 @@ export class AckRetry {
   }
 
   /** Whether there is a known reason for missing acknowledgements. */
-  get #isHindered(): boolean {
+  get isHindered(): boolean {
     const { obstacles, refusedByPeer } = this.session
     return obstacles.current !== null || refusedByPeer.size > 0
   }

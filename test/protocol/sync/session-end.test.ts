@@ -37,22 +37,25 @@ test('ends the session when the peer’s count of sent changes differs from the 
   t.end()
 })
 
-test('detects a lost frame of changes at the next message', (t) => {
-  const world = new World()
-  const [a, b] = [world.host('a'), world.host('b')]
-  const link = world.link(a, b)
-  world.run(100)
-  a.increment('x')
-  link.free = false
-  for (let lost = false; !lost;) lost = Array.isArray(link.left.pull(world.now))
-  link.free = true
-  world.run(200)
-  t.deepEqual([b.ends, a.ends], [['ERR_LOST'], ['ERR_BYE']])
-  world.link(a, b)
-  world.run(200)
-  t.equal(b.read('x'), 1, 'the next session brings it')
-  t.end()
-})
+for (const isLast of [false, true]) {
+  test(`detects a lost frame of changes ${isLast ? 'within two pings when it is the last' : 'at the next change'}`, (t) => {
+    const world = new World()
+    const [a, b] = [world.host('a'), world.host('b')]
+    const link = world.link(a, b)
+    world.run(100)
+    a.increment('x')
+    link.free = false
+    for (let lost = false; !lost;) lost = Array.isArray(link.left.pull(world.now))
+    link.free = true
+    if (!isLast) a.increment('y')
+    world.run(isLast ? 10_200 : 200)
+    t.deepEqual([b.ends, a.ends], [['ERR_LOST'], ['ERR_BYE']])
+    world.link(a, b)
+    world.run(200)
+    t.equal(b.read('x'), 1, 'the next session brings it')
+    t.end()
+  })
+}
 
 test('rejects a peer whose net differs or is missing on one side, and reveals nothing', (t) => {
   ends(t, 'ERR_NET', 'net', [{ ...greeting, net: 'other' }], { net: 'fleet' })

@@ -1,0 +1,104 @@
+/**
+ * Plays random histories of confirmations in two frames, and checks that they find the planted bugs.
+ */
+import test from 'tape'
+import { Log } from '../../lib/protocol/log/log.js'
+import { AckRequest } from '../../lib/protocol/sync/ack-request.js'
+import { AckRetry } from '../../lib/protocol/sync/ack-retry.js'
+import { ImpliedClaim } from '../../lib/protocol/sync/implied-claim.js'
+import { Sender } from '../../lib/protocol/sync/sender.js'
+import { slow } from '../support/slow.js'
+import { plant, replacerOf } from './plant.js'
+import { seedsOf, testOnce, toldOf } from './seeds.js'
+import { shortConfirmationsHistory } from './short-confirmations.js'
+import { getter, method } from './spot.js'
+import { met } from './world.js'
+
+const replace = replacerOf({
+  'how a change is stored': method(Log, (it) => it.put),
+  'what a call of settled asks for': method(AckRequest, (it) => it.wantPlain),
+  'what an incomplete answer to a plain request leads to': method(AckRetry, (it) => it['checkPlainAnswer']),
+  'when an overdue acknowledgement is asked for': method(AckRetry, (it) => it.look),
+  'whether a claim is implied': getter(ImpliedClaim, (it) => it.isImplied),
+  "what a gap in the peer's vector leads to": method(ImpliedClaim, (it) => it.noteGap),
+  'whether a request goes with the changes': method(Sender, (it) => it['frameOf'])
+})
+
+/** A peer acknowledges only the second of two changes. Returns the fields of the messages that it then gets. */
+function answerToIncompleteVector(isAwaited: boolean): string[] {
+  const { world, b, probe, probe: { session } } = met()
+  probe.say({ a: {}, u: 0, y: true }).hear()
+  session.sender.requestAck()
+  probe.hear()
+  probe.say({ t: [1, session.heartbeat.sentAt, 0] }, { a: {}, u: 0, y: true }).hear()
+  for (const name of ['x', 'y']) b.increment(name)
+  if (isAwaited) session.sender.requestPlainAck()
+  probe.hear()
+  probe.say({ a: { [b.id]: 0 }, d: { [b.id]: [[2, 2]] }, u: 0, y: true })
+  world.run(100)
+  return probe.hear().flatMap((message) => Object.keys(message))
+}
+
+/** A bug that pings repair a few seconds later has a `story`, which returns true without the bug. */
+const mutations = [
+  {
+    name: 'a change behind a dropped one implies its claim',
+    seed: 78,
+    patch: replace('how a change is stored', (real) =>
+      function(author, seq, ...rest) {
+        author.lastStored = seq - 1
+        return real.call(this, author, seq, ...rest)
+      })
+  },
+  { name: 'a plain request is never sent', seed: 3, patch: replace('what a call of settled asks for', () => () => {}) },
+  {
+    name: 'no request with a ping follows an incomplete answer',
+    story: () => answerToIncompleteVector(true).includes('t'),
+    patch: replace('what an incomplete answer to a plain request leads to', () => () => {})
+  },
+  {
+    name: 'a lost last frame is never noticed',
+    seed: 2,
+    patch: replace('when an overdue acknowledgement is asked for', () => () => {})
+  },
+  { name: 'every claim counts as implied', seed: 1, patch: replace('whether a claim is implied', () => () => true) },
+  {
+    name: "a gap in the peer's vector brings no claim",
+    story: () => answerToIncompleteVector(false).includes('u'),
+    patch: replace("what a gap in the peer's vector leads to", () => () => {})
+  },
+  {
+    name: 'a request counts as sent although its frame lacks it',
+    seed: 25,
+    patch: replace('whether a request goes with the changes', (real) =>
+      function(batch, now) {
+        real.call(this, batch, now)
+        return batch.frame
+      })
+  }
+]
+
+/** The first fault of some histories; null if all are right. */
+async function firstFault(seeds: readonly number[]): Promise<string | null> {
+  for (const seed of seeds) {
+    const [fault] = await shortConfirmationsHistory(seed)
+    if (fault !== undefined) return `seed ${seed}: ${fault}`
+  }
+  return null
+}
+
+test('confirms each write in time, and none too early, when journals are slow and frames are lost', async (t) => {
+  const seeds = seedsOf(500)
+  t.equal(await firstFault(seeds), null, toldOf(seeds))
+})
+
+for (const { name, seed = 1, story, patch } of mutations) {
+  testOnce(`finds the planted bug: ${name}`, slow, async (t) => {
+    if (story !== undefined) t.ok(story(), 'the story holds without the bug')
+    const undo = plant([patch])
+    t.teardown(undo)
+    if (story !== undefined) return t.notOk(story())
+    const fault = await firstFault([seed, ...Array.from({ length: 200 }, (_, i) => i + 1)])
+    t.ok(fault, fault ?? 'no history finds it')
+  })
+}
