@@ -3,6 +3,8 @@
  */
 import { photoBytesMax } from './photo-rows.js'
 
+type Controller = { enqueue(chunk: Uint8Array): void; close(): void; byobRequest?: { respond(bytes: number): void } | null }
+
 /** A request fails after this time without a byte. */
 export const idleMsMax = 120_000
 
@@ -25,19 +27,38 @@ export async function patientFetch(url: string, options: RequestInit): Promise<R
   const response = await within(answerMsMax(sizeOf(options.body)), fetch(url, { ...options, signal: controller.signal }))
   // Browsers give these statuses an empty body, which `new Response` refuses.
   if (response.body === null || [204, 205, 304].includes(response.status)) return response
-  const reader = (response.body as ReadableStream<Uint8Array>).getReader()
-  const body = new ReadableStream(
-    {
-      async pull(stream) {
-        const { done, value } = await within(idleMsMax, reader.read())
-        if (done) stream.close()
-        else stream.enqueue(value)
-      },
-      cancel: (reason) => reader.cancel(reason)
-    },
-    { highWaterMark: 0 }
-  )
-  return Object.defineProperties(new Response(body, response), { url: { value: response.url }, type: { value: response.type } })
+  const body = bodyOf(response, (read) => within(idleMsMax, read))
+  return withFieldsOf(response, new Response(body, response))
+}
+
+/** Returns a stream of the bytes of `response`, which passes each read through `limit`. */
+function bodyOf(response: Response, limit: <Result>(read: Promise<Result>) => Promise<Result>): ReadableStream {
+  // The body is locked only at the first read. A locked one keeps its socket after it is dropped.
+  let reader: ReadableStreamDefaultReader<Uint8Array> | undefined
+  async function pull(stream: Controller): Promise<void> {
+    reader ??= (response.body as ReadableStream<Uint8Array>).getReader()
+    const { done, value } = await limit(reader.read())
+    if (done) {
+      stream.close()
+      stream.byobRequest?.respond(0)
+    } else if (value.length === 0) await pull(stream)
+    // A byte stream takes a chunk's whole buffer away, which other chunks may share.
+    else stream.enqueue(new Uint8Array(value))
+  }
+  const source = { pull, cancel: (reason: unknown) => (reader ?? response.body)?.cancel(reason) }
+  // BYOB readers need a byte stream, which some browsers lack.
+  if ('ReadableByteStreamController' in globalThis) Object.assign(source, { type: 'bytes' })
+  return new ReadableStream(source, { highWaterMark: 0 })
+}
+
+/** Gives `copy` and its clones the fields of a fetched answer that `new Response` cannot set. */
+function withFieldsOf(fetched: Response, copy: Response): Response {
+  const clone = (): Response => withFieldsOf(fetched, Response.prototype.clone.call(copy))
+  const { url, type, redirected } = fetched
+  for (const [name, value] of Object.entries({ url, type, redirected, clone })) {
+    Object.defineProperty(copy, name, { value, configurable: true, writable: name === 'clone' })
+  }
+  return copy
 }
 
 /** A form or a stream does not tell its size, and counts as the largest photo. */
