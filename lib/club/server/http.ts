@@ -4,8 +4,6 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { Readable } from 'node:stream'
-import { pipeline } from 'node:stream/promises'
 import type { OwnBytes } from '../../base/base64.js'
 import { warn } from '../../base/warn.js'
 import type { Identity } from '../../entries/signed.js'
@@ -13,6 +11,7 @@ import { answerMsMax, idleMsMax } from '../shared/patient-fetch.js'
 import { photoBytesMax } from '../shared/photo-rows.js'
 import { isCode, Refusal } from '../shared/refusal.js'
 import { isUnwritable } from './disk-space.js'
+import { StreamedBody } from './streamed-body.js'
 
 /** Routes for everybody, by method and path. Each returns a `Response` or a value for JSON, or throws a `Refusal`. */
 export type PublicRoutes = Record<string, (call: { request: IncomingMessage; query: URLSearchParams }) => unknown>
@@ -25,7 +24,7 @@ export type MemberRoutes = Record<
 
 export type Listening = { server: Server; url: string; serve: (routes: PublicRoutes) => void; stop: () => void }
 
-type Answer = { status: number; headers: Record<string, string | string[]>; body: Readable | string }
+type Answer = { status: number; headers: Record<string, string | string[]>; body: StreamedBody | string }
 
 const safeHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff', 'referrer-policy': 'same-origin' }
 
@@ -35,12 +34,11 @@ export async function listen(port: number | string, address: string): Promise<Li
   const served = new Promise<PublicRoutes>((resolve) => serve = resolve)
   // Node's own limit of five minutes would cut a large photo on a slow line.
   const server = createServer({ requestTimeout: answerMsMax(photoBytesMax) }, (request, response) => {
-    served.then((routes) => answer(routes, request)).catch(refusalOf)
+    served.then((routes) => answer(routes, request, response)).catch(refusalOf)
       .then((answered) => send(answered, response))
       .catch((error: unknown) => {
         // A route's stream has failed, or its `Refusal` has a status that HTTP does not have.
-        const hasLeft = (error as NodeJS.ErrnoException | null)?.code === 'ERR_STREAM_PREMATURE_CLOSE'
-        if (!hasLeft && !(error instanceof Refusal)) log(error)
+        if (!(error instanceof Refusal)) log(error)
         response.destroy()
       })
   })
@@ -59,7 +57,7 @@ export function addressOf({ url = '' }: IncomingMessage): { path: string; query:
   return { path, query: new URLSearchParams(url.slice(path.length)) }
 }
 
-async function answer(routes: PublicRoutes, request: IncomingMessage): Promise<Answer> {
+async function answer(routes: PublicRoutes, request: IncomingMessage, outgoing: ServerResponse): Promise<Answer> {
   const { path, query } = addressOf(request)
   const route = routes[`${request.method === 'HEAD' ? 'GET' : request.method} ${path}`]
   if (route === undefined) throw new Refusal(404, 'There is nothing at this address.', 'not-found')
@@ -68,20 +66,16 @@ async function answer(routes: PublicRoutes, request: IncomingMessage): Promise<A
   const headers: Answer['headers'] = {}
   response.headers.forEach((value, name) => headers[name] = name === 'set-cookie' ? response.headers.getSetCookie() : value)
   if (!(result instanceof Response)) return { status: 200, headers, body: await response.text() }
-  return { status: response.status, headers, body: response.body === null ? '' : Readable.fromWeb(response.body) }
+  if (response.body === null) return { status: response.status, headers, body: '' }
+  const body = new StreamedBody(response.body, response.headers.get('content-type') ?? '', outgoing)
+  await body.begin()
+  return { status: response.status, headers, body }
 }
 
-/** Passes a stream on as it comes, and cancels it when the caller leaves. */
 async function send({ status, headers, body }: Answer, response: ServerResponse): Promise<void> {
   response.writeHead(status, { ...safeHeaders, ...headers })
   if (typeof body === 'string') response.end(body)
-  else if (response.req.method === 'HEAD' || response.destroyed) {
-    body.on('error', log).destroy()
-    response.end()
-  } else {
-    response.flushHeaders()
-    await pipeline(body, response)
-  }
+  else await body.send()
 }
 
 function refusalOf(error: unknown): Answer {

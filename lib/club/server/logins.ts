@@ -9,6 +9,7 @@ import type { IncomingMessage } from 'node:http'
 import { isIdentity, verifyBytes, type Identity } from '../../entries/signed.js'
 import { loginText } from '../shared/login.js'
 import { Refusal, statuses } from '../shared/refusal.js'
+import { cancelSource } from './cancel-source.js'
 import { readJson, type MemberRoutes, type PublicRoutes } from './http.js'
 import type { Members } from './members.js'
 import type { Origins } from './origins.js'
@@ -46,13 +47,16 @@ export class Logins {
 
   /** An answer can be a stream that stays open for days. It must not outlast a removal. */
   #whileMember(member: Identity, response: Response): Response {
-    const guard = new TransformStream({
-      transform: (chunk, stream) => {
-        this.members.check(member)
-        stream.enqueue(chunk)
-      }
-    })
-    return response.body === null ? response : new Response(response.body.pipeThrough(guard), response)
+    if (response.body === null) return response
+    const reader = (response.body as ReadableStream<Uint8Array>).getReader()
+    const pull = async (stream: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
+      const { done, value } = await reader.read()
+      if (done) return stream.close()
+      if (!this.members.has(member)) cancelSource(reader, 0)
+      this.members.check(member)
+      stream.enqueue(value)
+    }
+    return new Response(new ReadableStream({ pull, cancel: (reason) => reader.cancel(reason) }, { highWaterMark: 0 }), response)
   }
 
   #memberOf(request: IncomingMessage): Identity {

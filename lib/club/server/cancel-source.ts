@@ -1,0 +1,54 @@
+/**
+ * Cancels the stream of a route's answer, and keeps its source from ending the process.
+ *
+ * A source that writes to a cancelled stream gets an error, often in a timer or a promise where
+ * nobody can catch it. Even Node's own adapters for files and generators do that. But only a
+ * cancel stops an endless source, and nothing tells an endless source from a slow one. So:
+ *
+ * 1. The stream first stays unread for a pause, in which most sources end or become idle.
+ * 2. From the first cancel on, an uncaught error of a write to a closed stream is only a warning.
+ *    Every other uncaught error ends the process as usual.
+ */
+import { warn } from '../../base/warn.js'
+
+class Cancelled extends Error {
+  readonly code = 'ERR_STREAM_PREMATURE_CLOSE'
+}
+
+/** Visitors can cause these errors at will, so each place in the code is reported once. */
+const reportedPlaces = new Set<string>()
+
+/** Cancels a stream after `pauseMs`, which ends a pending read too. Begin no further read. */
+export function cancelSource(reader: ReadableStreamDefaultReader<Uint8Array>, pauseMs: number): void {
+  const timer = setTimeout(() => {
+    process.off('uncaughtExceptionMonitor', surviveLateWrite).on('uncaughtExceptionMonitor', surviveLateWrite)
+    reader.cancel(new Cancelled('Nobody reads this answer any more.')).catch(report)
+  }, pauseMs).unref()
+  const onEnd = (): void => clearTimeout(timer)
+  reader.closed.then(onEnd, onEnd)
+}
+
+/** Node calls a monitor just before it looks for listeners, so this handles only the one error. */
+function surviveLateWrite(error: unknown): void {
+  if (isLateWrite(error)) process.once('uncaughtException', report)
+}
+
+function isLateWrite(error: unknown): boolean {
+  if (!(error instanceof Error)) return false
+  if (error instanceof Cancelled || error.cause instanceof Cancelled) return true
+  const { code, message, stack = '' } = error as NodeJS.ErrnoException
+  // `new Response(nodeStream)` drops the reason of a cancel, and aborts the stream by its iterator.
+  if (code === 'ABORT_ERR') return stack.includes('createAsyncIterator')
+  return code === 'ERR_INVALID_STATE' && /(Controller|Stream) is (already )?closed|Unable to enqueue/.test(message)
+}
+
+function report(error: unknown): void {
+  const text = error instanceof Error ? error.stack ?? error.message : String(error)
+  const place = text.match(/^ +at .*/gm)?.join() ?? ''
+  if (reportedPlaces.has(place)) return
+  reportedPlaces.add(place)
+  warn(
+    "A stream has failed after it was closed, probably because a caller has left the club's pub. The pub keeps running. " +
+      `If you wrote the stream, make it stop in cancel(). (This is shown once.) ${text}`
+  )
+}
