@@ -11,6 +11,7 @@ import { appendFileSync, statfsSync, statSync, truncateSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Store } from '../../../index.js'
+import { diskSizeOf } from '../../base/disk-size.js'
 import { isGossipError } from '../../base/errors.js'
 import { warn } from '../../base/warn.js'
 import { Refusal } from '../shared/refusal.js'
@@ -19,6 +20,9 @@ const [reserveBytesMax, spareBytesMax] = [500e6, 2e6]
 
 /** An attempt can meet a write that began before there was room, or a compaction that takes the room for a moment. */
 const [attemptsMax, attemptPauseMs] = [10, 500]
+
+/** If a disk tells no size, only a failed write shows that it is full. */
+const unknownSize = { freeBytes: Infinity, totalBytes: Infinity }
 
 const reviewMs = 60_000
 
@@ -108,7 +112,7 @@ export class DiskSpace {
   }
 
   #measure(): { freeBytes: number; reserveBytes: number; spareBytes: number } {
-    const { freeBytes, totalBytes } = sizeOfDisk(this.folder)
+    const { freeBytes, totalBytes } = diskSizeOf(() => statfsSync(this.folder)) ?? unknownSize
     const reserveBytes = Math.min(reserveBytesMax, totalBytes / 4)
     return { freeBytes, reserveBytes, spareBytes: Math.min(spareBytesMax, reserveBytes / 2) }
   }
@@ -162,16 +166,5 @@ export class DiskSpace {
     if (Math.abs(Date.now() - (this.#warnedAt.get(kind) ?? -Infinity)) < warnMs) return
     this.#warnedAt.set(kind, Date.now())
     warn(`The club's pub ${text}`)
-  }
-}
-
-/** Some network file systems tell no size. Only a failed write shows that such a disk is full. */
-function sizeOfDisk(folder: string): { freeBytes: number; totalBytes: number } {
-  const unknown = { freeBytes: Infinity, totalBytes: Infinity }
-  try {
-    const { bavail, blocks, bsize } = statfsSync(folder)
-    return blocks === 0 ? unknown : { freeBytes: bavail * bsize, totalBytes: blocks * bsize }
-  } catch {
-    return unknown
   }
 }

@@ -21,11 +21,11 @@ import {
   rmSync,
   statfsSync,
   statSync,
-  write,
-  type StatsFs
+  write
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
+import { diskSizeOf } from '../../base/disk-size.js'
 import { accessOf, createLike, handOverFolder, makeLike, type Access } from './permissions.js'
 import { FileReplaced, type Disk, type DiskFile, type DiskReader } from './disk.js'
 import { retryBusySync } from './busy-retry.js'
@@ -189,14 +189,7 @@ export class Folder implements Disk {
   }
 
   free(): number | null {
-    try {
-      // The unit is `frsize`, which older versions of Node lack. `bsize` is larger on Docker Desktop's mounts.
-      const { blocks, bavail, bsize, frsize }: StatsFs & { frsize?: number } = statfsSync(this.path)
-      // Some file systems report no size.
-      return blocks === 0 ? null : bavail * (frsize || bsize)
-    } catch {
-      return null
-    }
+    return diskSizeOf(() => statfsSync(this.path))?.freeBytes ?? null
   }
 
   private in(name: string): string {
