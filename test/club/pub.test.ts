@@ -142,7 +142,7 @@ test('keeps out somebody who joined after the backup when the operator repeats t
   const [backup, keys] = [copy(first.folder), await createKeys()]
   const { pass } = await loginOf(first, keys, { invitation: first.invitation }).json<{ pass: string }>('/club/me')
   const closed = await start(t, backup)
-  await closed.run('remove', keys.id)
+  t.match(await closed.run('remove', keys.id), /^No such member is known/)
   await closed.close()
   const pub = await start(t, backup)
   t.equal(await tryLogin(pub, keys, { pass, invitation: pub.invitation }), 'removed')
@@ -262,6 +262,18 @@ test('removes nobody, and lists all, when a word can mean several members', slow
   t.equal(await tryLogin(pub, spammer.keys), 'in')
 })
 
+test('changes nothing, and suggests the member, when an identity to remove is mistyped', async (t) => {
+  const [pub, keys] = [await start(t), await createKeys()]
+  const [{ id }, link] = [keys, pub.invitationLink()]
+  await tryLogin(pub, keys, { invitation: pub.invitation })
+  for (const typed of [`@${id[1] === 'A' ? 'B' : 'A'}${id.slice(2)}`, id.slice(0, 40).toLowerCase() + id.slice(40)]) {
+    const refusal = await pub.run('remove', typed).then(() => '', String)
+    t.ok(refusal.includes('No member has') && refusal.includes(id), refusal)
+  }
+  t.deepEqual([await tryLogin(pub, keys), pub.invitationLink()], ['in', link])
+  for (const time of ['first', 'repeated']) t.match(await pub.run('remove', id), /^Removed /, time)
+})
+
 test('makes invitations of letters and digits only, which Markdown leaves whole', slow, async (t) => {
   const pub = await start(t)
   const links = [pub.invitationLink()]
@@ -363,6 +375,8 @@ test('warns of a filling disk, and takes no photo that would touch the reserve',
     'takes no photos below',
     'refuses photos'
   ])
+  Object.assign(disk, { bsize: 256, frsize: 1 })
+  t.equal(await upload(login, 1, 20_001), 'pub-full', 'a mount that counts in fragments')
   Object.assign(disk, { blocks: 0, bavail: 0 })
   t.equal(await upload(login, 1), 'stored', 'a disk that tells no size')
 })

@@ -5,6 +5,8 @@ import type { Listed } from './members.js'
 
 export type Named = Pick<Listed, 'identity' | 'name'>
 
+const typosMax = 8
+
 /** A name must not move the cursor, or begin a line of its own. */
 const printed = (name: string): string => name.replace(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, '?')
 
@@ -21,4 +23,9 @@ function lookOf(name: string): string {
 /** Whether an operator may mean a member by a word: it reads like their name, or is the start of their identity. */
 export function canMean(word: string, { identity, name }: Named): boolean {
   return (word.length > 1 && identity.startsWith(word)) || (lookOf(word) !== '' && lookOf(word) === lookOf(name))
+}
+
+/** Whether a whole identity is a member's, apart from typos. Two real keys are never so alike. */
+export function isTypoOf(typed: string, { identity }: Named): boolean {
+  return identity.split('').filter((char, i) => char.toLowerCase() !== typed[i]?.toLowerCase()).length <= typosMax
 }

@@ -47,6 +47,11 @@ export class Members {
     return (this.#hopsTo(identity) ?? -1) >= 0 && !this.#unconfirmed.has(identity)
   }
 
+  /** Whether an identity is in the list, or was removed. */
+  isKnown(identity: Identity): boolean {
+    return this.#hopsTo(identity) !== undefined
+  }
+
   isRemoved(identity: Identity): boolean {
     return this.#hopsTo(identity) === -1
   }

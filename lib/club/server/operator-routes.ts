@@ -8,7 +8,7 @@ import { Refusal } from '../shared/refusal.js'
 import { isUnwritable, type DiskSpace } from './disk-space.js'
 import { readJson, type MemberRoutes } from './http.js'
 import type { Listed, Members } from './members.js'
-import { canMean, lineOf, type Named } from './member-names.js'
+import { canMean, isTypoOf, lineOf, type Named } from './member-names.js'
 import type { PhotoFiles } from './photo-files.js'
 
 type Settings = {
@@ -35,9 +35,13 @@ export function operatorRoutes({ operator, store, members, files, disk, rows, in
     const meant = members.list().filter((member) => canMean(who, member))
     const [first] = meant
     if (first !== undefined && meant.length === 1) return { identity: first.identity, name: first.name }
-    // A restored pub may not know a person whom the operator removes again.
-    if (isIdentity(who) && who !== operator) return { identity: who, name: '' }
     const problem = 'that name or identity, so nobody was removed.'
+    if (isIdentity(who) && who !== operator) {
+      const similar = members.list().find((member) => isTypoOf(who, member))
+      if (similar !== undefined) throw new Refusal(404, `No member has ${problem} Did you mean this one?\n${lineOf(similar)}`)
+      // A restored pub may not know a person whom the operator removes again.
+      return { identity: who, name: '' }
+    }
     if (first === undefined) throw new Refusal(404, `No member has ${problem} Take an identity from the command "members".`)
     const question = `${meant.length} members have ${problem} Repeat the command with one of these identities:`
     throw new Refusal(404, [question, ...meant.map((member) => lineOf(member))].join('\n'))
@@ -63,8 +67,9 @@ export function operatorRoutes({ operator, store, members, files, disk, rows, in
       const { who } = await readJson(request)
       const removed = find(typeof who === 'string' ? who.trim() : '')
       const { identity } = removed
+      const isUnknown = !members.isKnown(identity)
       await evenOnFullDisk(`remove ${identity}`, () => members.remove(identity), () => files.deleteAllOf(identity))
-      return { removed, invitationLink: invitationLink() }
+      return { removed, isUnknown, invitationLink: invitationLink() }
     }),
     'POST /club/operator/new-invitation': forOperator(async () => {
       await evenOnFullDisk('new-invitation', () => members.replaceInvitation())

@@ -19,6 +19,7 @@ const usage = `Usage: node club/operator.js COMMAND [--data FOLDER]
   new-invitation   replaces the invitation link`
 
 type Invitation = { invitationLink: string }
+type Removal = Invitation & { removed: Named; isUnknown?: boolean }
 type Command = (login: Login, given: { who: string; isLong: boolean }) => Promise<string[]>
 
 function longLineOf(member: ListedForOperator): string {
@@ -36,8 +37,11 @@ const commands: Record<string, Command> = {
   invitation: async (login) => [(await login.json<Invitation>('/club/me')).invitationLink],
   'new-invitation': async (login) => [(await login.json<Invitation>('/club/operator/new-invitation', {})).invitationLink],
   async remove(login, { who }) {
-    const { removed, invitationLink } = await login.json<Invitation & { removed: Named }>('/club/operator/remove', { who })
-    return [`Removed ${lineOf(removed)}`, `The invitation is now ${invitationLink}`]
+    const { removed, isUnknown = false, invitationLink } = await login.json<Removal>('/club/operator/remove', { who })
+    const outcome = isUnknown
+      ? `No such member is known: ${removed.identity}. That identity is now blocked, but all in the list "members" stay.`
+      : `Removed ${lineOf(removed)}`
+    return [outcome, `The invitation is now ${invitationLink}`]
   }
 }
 
