@@ -29,6 +29,12 @@ test('shows a write at once, calls only the listeners of its name, and never jum
   t.deepEqual(seen, [3, 'pending 1', 'pending 0', 2])
 })
 
+test('compares a handle and its results as the value when that is a number', async (t) => {
+  const { page: { client } } = await sceneOf()
+  const [counter, register] = [client.counter('x'), client.register('x')]
+  t.deepEqual([counter.increment(3), counter.decrement(), counter, register.write(7), register].map(Number), [3, 2, 2, 7, 7])
+})
+
 test('calls a listener again after it has returned when it writes', async (t) => {
   const { page: { client } } = await sceneOf()
   const counter = client.counter('x')

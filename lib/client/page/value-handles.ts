@@ -7,6 +7,7 @@ import { isObject, textOf, type Json } from '../../base/json.js'
 import { Shown } from '../../base/inspectable.js'
 import { runUnnested } from '../../base/non-reentrant.js'
 import { checkKeys } from '../../base/check-keys.js'
+import { primitiveOf, readingOf } from '../../base/reading.js'
 import { checkName } from './argument-checks.js'
 import type { PendingWriteIndex, Write } from './pending-writes.js'
 import { elementBytesMax, type Expiry, type Hello, type Row, type Topic } from '../../protocol/wire/client-messages.js'
@@ -96,7 +97,12 @@ export class Value<T> extends Shown {
 
   /** Returns the value, and whether the server keeps it current. */
   read(): Reading<T> {
-    return { coherent: this.isCurrent, value: this.value }
+    return readingOf(this.isCurrent, this.value)
+  }
+
+  /** @internal */
+  [Symbol.toPrimitive](hint: string): unknown {
+    return primitiveOf(this, hint)
   }
 
   /** The value that `JSON.stringify` shows: the name and the result of `read`. */

@@ -7,6 +7,7 @@ import type { Rule } from '../../../base/option-rules.js'
 import { misuse, type GossipError } from '../../../base/errors.js'
 import type { Kind } from '../../../protocol/kinds/kind.js'
 import { Shown } from '../../../base/inspectable.js'
+import { primitiveOf, readingOf } from '../../../base/reading.js'
 import type { BasicStore } from '../basic-store.js'
 import { keyOf } from '../listeners.js'
 import type { Ending, ValueListener } from '../listeners.js'
@@ -56,7 +57,12 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
 
   /** Returns the local value, and whether this host is in sync with all expected hosts. */
   read(): Reading<Value> {
-    return { coherent: this.store.coherent, value: this.value }
+    return readingOf(this.store.coherent, this.value)
+  }
+
+  /** @internal */
+  [Symbol.toPrimitive](hint: string): unknown {
+    return primitiveOf(this, hint)
   }
 
   /** The value that `JSON.stringify` shows: the name and the result of `read`. */

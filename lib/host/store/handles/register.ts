@@ -7,6 +7,7 @@ import type { Json } from '../../../base/json.js'
 import { registers, RegisterWrite, type RegisterKind } from '../../../protocol/kinds/register.js'
 import type { Expire } from '../../../protocol/log/expire-time.js'
 import { call, checkOptions } from '../../../base/option-rules.js'
+import { readingOf } from '../../../base/reading.js'
 import type { StoreKind } from '../added-kinds.js'
 import type { BasicStore } from '../basic-store.js'
 import { Handle } from './handle.js'
@@ -73,7 +74,7 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
     const copy = copyOf(value as Json)
     this.writeText(text, this.beginWrite(options))
     // A listener may have written another value.
-    return this.text === text ? { coherent: this.store.coherent, value: this.guarded(copy) } : this.read()
+    return this.text === text ? readingOf(this.store.coherent, this.guarded(copy)) : this.read()
   }
 
   /**
