@@ -1,12 +1,14 @@
 /**
  * Tests `keepNode` on a stand-in for the browser's storage, against a pub on a real socket.
  */
+import { once } from 'node:events'
+import { createServer, type AddressInfo } from 'node:net'
 import { setImmediate as turn } from 'node:timers/promises'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
 import { register, set } from '../../lib/entries/kinds.js'
 import { databaseOf } from '../../lib/journal/level/indexed-db-promises.js'
-import { createNode, deleteAll, keepNode, openJournal } from '../../lib/entries/browser.js'
+import { bounds, createNode, deleteAll, keepNode, openJournal } from '../../lib/entries/browser.js'
 import type { KeptNode, KeptNodeOptions, NodeStatus, SmallNode } from '../../lib/entries/browser.js'
 import { NodeRunner } from '../../lib/node/browser/kept/node-runner.js'
 import { createNode as createPub, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
@@ -132,6 +134,21 @@ test("keeps a follow graph and a friend's posts through takeovers, offline", asy
   t.deepEqual([await shownIn(first), graph.value.has(bob.id)], [0, false])
   graph.follow(bob.id)
   t.equal(await shownIn(first), 1)
+})
+
+test('hands an unsent write to the next tab without a wait when the server does not answer', async (t) => {
+  const silent = createServer((socket) => t.teardown(() => void socket.destroy())).listen(0, '127.0.0.1')
+  t.teardown(() => void silent.close())
+  await once(silent, 'listening')
+  const [site, connect] = [new Site(t), `ws://127.0.0.1:${(silent.address() as AddressInfo).port}`]
+  const limits = { closeMs: 3_600_000, dialMs: 3_600_000, helloMs: 3_600_000 }
+  const old = await site.open(() => ({ kinds, connect, parts: { bounds }, limits })).node()
+  old.store.register('a').write(1)
+  const { store } = await site.open().node()
+  let isClosed = false
+  void old.close().then(() => isClosed = true, () => {})
+  await until('the first tab had closed its node', () => isClosed)
+  t.equal(store.register('a').value, 1)
 })
 
 test('leaves the journal to a visible tab while it is hidden, and takes it when it is used', async (t) => {
