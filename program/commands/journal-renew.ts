@@ -1,6 +1,8 @@
 /**
  * Implements `journal renew`, which writes the values of stopped hosts to a new journal.
  */
+import { statSync } from 'node:fs'
+import { join } from 'node:path'
 import { renew, type Renewed, type RenewProgress } from '../../lib/entries/journal.js'
 import { limitsOf } from '../common/flags.js'
 import { Terminal } from '../common/terminal.js'
@@ -29,7 +31,16 @@ export async function renewJournals(from: string[], { to, host, limit, json = fa
   }
   const renewed = await renew({ from, to, host, limits: limitsOf(limit), onProgress }).finally(() => terminal.clear())
   if (!json) { for (const line of notesOn(renewed, to)) terminal.note(line) }
+  noteOwner(terminal, to)
   terminal.answer(renewed, () => renewed.generation)
+}
+
+/** Root gives the new journal away, but cannot know which user runs the host. */
+function noteOwner(terminal: Terminal, to: string): void {
+  if (process.geteuid?.() !== 0) return
+  const { uid } = statSync(join(to, 'journal'))
+  if (uid === 0) return
+  terminal.note(`the new journal belongs to the user with id ${uid}; if the host runs as another user, run chown -R USER ${to}`)
 }
 
 function listOf(hosts: string[]): string {

@@ -182,10 +182,18 @@ test('an access list holds when the service rewrites a journal that root has cre
 
 test("root gives a renewed journal to the service when the old one is root's or a colleague's copy", asRoot, async (t) => {
   const home = (): string => folderOf(service.uid, staff, 0o755)
-  for (const [{ uid }, to] of [[users.root, join(home(), 'new')], [users.root, home()], [users.colleague, home()]] as const) {
-    t.equal(await whoOpens(await commands.renewal(sourceWith(0o600, uid), to)), onlyService)
-    t.equal(fs.statSync(to).uid, service.uid)
+  for (const { uid } of [users.root, users.colleague]) {
+    for (const to of [home(), join(home(), 'new'), join(home(), 'new', 'below')]) {
+      t.equal(await whoOpens(await commands.renewal(sourceWith(0o600, uid), to)), onlyService)
+      t.equal(fs.statSync(to).uid, service.uid)
+    }
   }
+})
+
+test("root leaves a renewed journal with the service when both journals are in a colleague's folder", asRoot, async (t) => {
+  const home = folderOf(users.colleague.uid, staff, 0o755)
+  fs.renameSync(sourceWith(0o600), join(home, 'old'))
+  t.equal(await whoOpens(await commands.renewal(join(home, 'old'), join(home, 'new'))), onlyService)
 })
 
 test("a backup user who may only read the service's folder makes copies that stay within its group", asRoot, async (t) => {

@@ -2,13 +2,14 @@
  * Tests `journal renew` and `--generation`. test/docs/program-doc.test.ts runs the steps of docs/operations/years.md.
  */
 import { spawnSync } from 'node:child_process'
-import { readdirSync } from 'node:fs'
+import { chownSync, readdirSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
 import test, { type Test } from 'tape'
 import { check, renew, type Renewed } from '../../lib/entries/journal.js'
 import { exportOf, filesOf, placeOf, withHost } from '../journal/renew/folders.js'
 import { hosted, listening, run, says } from '../support/built.js'
+import { lack } from '../support/lack.js'
 
 const killed = fileURLToPath(new URL('../journal/renew/killed.ts', import.meta.url))
 
@@ -97,4 +98,13 @@ test('leaves the old journal as it was, and no new one, when it is killed in any
   }
   t.deepEqual(readdirSync(at('new')), ['journal.new', 'lock'], 'the last kill was in the middle of the file')
   t.equal((await renew({ from: at('old'), to: at('new') })).cells, 12_000)
+})
+
+const asRoot = { skip: lack(process.geteuid?.() === 0 ? null : 'only root may give a file away') }
+
+test('names the owner of the new journal when root has given it away', asRoot, async (t) => {
+  const at = placeOf()
+  await withHost(at('old'), {}, (store) => store.counter('calls').increment())
+  for (const path of [at('old'), at('old/journal')]) chownSync(path, 61_011, 61_011)
+  t.match((await run(['journal', 'renew', at('old'), '--to', at('new')])).err, /61011.*chown/)
 })

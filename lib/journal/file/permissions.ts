@@ -19,7 +19,7 @@ import {
   statSync,
   type Stats
 } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 
 export type Access = Pick<Stats, 'uid' | 'gid' | 'mode'>
 
@@ -92,8 +92,9 @@ function planCopy(path: string, source: Access, mode: number): { firstMode: numb
  */
 export function successorOf(old: string, path: string): Access {
   const [stats, heir] = [statSync(old), heirOf(path)]
-  // The old journal may be an operator's copy, whose owner does not run the host.
-  const isCopy = stats.uid === 0 || (stats.isFile() && statSync(dirname(old)).uid !== heir?.uid)
+  // The old journal may be a backup user's copy, so the owner of the new place wins. But if that
+  // user owns the old place too, the journal has had another owner there on purpose.
+  const isCopy = stats.uid === 0 || statSync(dirname(resolve(old))).uid !== heir?.uid
   const uid = isCopy ? heir?.uid ?? stats.uid : stats.uid
   const shared = sharedBitsOf(dirname(path)) & (stats.isDirectory() ? groupBits : fileBits)
   if (shared === 0) return { uid, gid: stats.gid, mode: stats.mode }
