@@ -1,0 +1,40 @@
+/**
+ * Tests `journal import` into the journal of a host with a follow graph.
+ */
+import { writeFileSync } from 'node:fs'
+import test from 'tape'
+import { createStore, type Store } from '../../index.js'
+import { openJournal } from '../../lib/entries/journal.js'
+import { createKeys, followGraph, signed, type SignedOptions } from '../../lib/entries/signed.js'
+import { exportOf, placeOf } from '../journal/renew/folders.js'
+import { run } from '../support/built.js'
+
+test('still refuses a list of follows when the journal had a follow graph before an import', async (t) => {
+  const [at, net] = [placeOf(), 'club']
+  const [keys, stranger, blocked] = [await createKeys(), await createKeys(), await createKeys()]
+  writeFileSync(at('secret'), JSON.stringify(keys), { mode: 0o600 })
+  async function open(follow: SignedOptions['follow']): Promise<Store> {
+    const journal = await openJournal(at('data'))
+    t.teardown(() => new Promise<void>((done) => journal.close(() => done())))
+    return createStore({ net, journal, signed: await signed({ keys, follow }) })
+  }
+  const graph = followGraph()
+  const first = await open(graph)
+  graph.block(blocked.id)
+  await first.close()
+
+  for (const author of [stranger, blocked]) {
+    const other = createStore({ net, signed: await signed({ keys: author, follow: [] }) })
+    other.register(`${author.id}/post`).write('hello')
+    const input = await exportOf(other)
+    await other.close()
+    const { code, out, err } = await run(['journal', 'import', at('data'), '--identity-file', at('secret'), '--net', net], {
+      input
+    })
+    t.deepEqual([code, err, out.includes('1 new')], [0, '', author === stranger], out)
+  }
+  const refusal = await open([]).then((store) => store.close(), String)
+  t.match(String(refusal), /ERR_JOURNAL.*follow graph/)
+  const { out } = await run(['journal', 'check', at('data')])
+  t.match(out, /register/, "the stranger's post is kept")
+})
