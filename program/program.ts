@@ -23,7 +23,8 @@ import { hostCommand } from './commands/host.js'
 import { identityCommand } from './commands/identity.js'
 import { journalCommand } from './commands/journal.js'
 import { refuseDatabases, withoutDatabases } from './common/database-url.js'
-import { expandPaths } from './common/paths.js'
+import { expandPaths, spaceNotesOn } from './common/paths.js'
+import { Terminal } from './common/terminal.js'
 import { withSuggestion } from './common/suggestions.js'
 import { version } from './common/version.js'
 
@@ -50,6 +51,7 @@ export function programOf(): Command {
     .exitOverride()
     .hook('preAction', (_, command) => refuseDatabases(command))
     .hook('preAction', (_, command) => expandPaths(command))
+    .hook('preAction', (_, command) => warnOfSpaces(command))
     .addHelpText(
       'after',
       `
@@ -77,6 +79,12 @@ and from a third
   program.helpCommand('help [command]', 'show the help for a command')
   inherit(program, program, program.name())
   return program
+}
+
+/** A host puts these warnings into its log instead (host/flag-warnings.ts). */
+function warnOfSpaces(command: Command): void {
+  if (command.name() === 'host') return
+  for (const note of spaceNotesOn(command)) new Terminal(false).note(note)
 }
 
 /**

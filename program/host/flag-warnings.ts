@@ -8,7 +8,7 @@ import type { Command, Option } from 'commander'
 import { databaseUrlIn } from '../common/database-url.js'
 import { variablePrefix } from '../common/flags.js'
 import { flagByMeaning, wordOf } from '../common/flag-suggestions.js'
-import { isPath } from '../common/paths.js'
+import { isPath, spaceNotesOn } from '../common/paths.js'
 import type { HostFlags } from './run.js'
 
 /**
@@ -23,6 +23,7 @@ export function notesOn(command: Command): () => string[] {
   }
   return () => [
     ...command.options.flatMap((option) => valueNotes(command, option, empty.has(option))),
+    ...spaceNotesOn(command),
     ...Object.keys(process.env).flatMap((name) => variableNotes(command, name)),
     ...nameNotes(command.opts<HostFlags>())
   ]

@@ -184,6 +184,16 @@ test('warns in the log when docker run --env-file leaves quotes or comments in a
   t.notOk(marked.text.includes('secret'))
 })
 
+test('warns, and keeps the path, when a path begins or ends with an invisible character', async (t) => {
+  const [journal, backup] = [join(scratchFolder(), 'data '), join(scratchFolder(), 'backup\u200b')]
+  const spaced = new Process(t, [...host, 'spaced'], { ...env, PULL_GOSSIP_JOURNAL: journal })
+  await spaced.says(/its socket is/)
+  await spaced.says(/PULL_GOSSIP_JOURNAL ends with a space/)
+  const { code, err } = await run(['journal', 'backup', journal], { more: { PULL_GOSSIP_TO: backup } })
+  t.deepEqual([code, /PULL_GOSSIP_TO ends with/.test(err), existsSync(backup)], [0, true, true], err)
+  t.match((await run(['stats', '--socket', ` ${journal}/missing`])).err, /--socket begins with/)
+})
+
 test('names the folder when Docker created one in place of a key or certificate file', async (t) => {
   const folder = scratchFolder()
   for (const flag of ['--key-file', '--tls-cert']) {
