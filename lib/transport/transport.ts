@@ -35,8 +35,8 @@ export interface Transport {
    */
   connect(uri: string, signal: AbortSignal): Promise<Connection>
   /**
-   * Resolves the name in an address. Each result belongs to one host, and works with `connect`.
-   * Rejects if there is no result, or when `signal` aborts.
+   * Resolves the name in an address. Each result belongs to one host or load balancer, and works with
+   * `connect`. Rejects if there is no result, or when `signal` aborts.
    *
    * Without this method, an address leads to one host at a time.
    */

@@ -2,10 +2,12 @@
  * Performs the dials of a node. An address may resolve to several IP addresses.
  * The dial tries them in a race, and uses the first connection that opens.
  */
+import type { Time } from '../../base/time.js'
 import type { DialInput } from '../../protocol/dial/actions.js'
 import type { DialAttempt } from '../../protocol/dial/target.js'
 import { unreached, type Connection } from '../../transport/connection.js'
 import type { Links } from './links.js'
+import { hangUp, peekHello } from './peek-hello.js'
 import type { Transports } from './transports.js'
 
 export class DialRunner {
@@ -13,7 +15,8 @@ export class DialRunner {
 
   constructor(
     private readonly transports: Transports,
-    private readonly links: Links
+    private readonly links: Links,
+    private readonly time: Time
   ) {}
 
   /** Starts a dial, and reports its outcome to `links`. */
@@ -24,13 +27,30 @@ export class DialRunner {
       this.#running.delete(attempt)
       this.links.handle(outcome)
     }
-    this.#dial(attempt, controller.signal).then(report, (error: unknown) => {
-      report({ type: 'dialFailed', attempt, error: error instanceof Error ? error : unreached(error) })
-    })
+    this.#dial(attempt, controller.signal).then(
+      (outcome) => this.#dropIfKnown(outcome, controller.signal, report),
+      (error: unknown) => {
+        report({ type: 'dialFailed', attempt, error: error instanceof Error ? error : unreached(error) })
+      }
+    )
   }
 
   abort(attempt: DialAttempt): void {
     this.#running.get(attempt)?.abort()
+  }
+
+  /** Reports an outcome. A search for more hosts has failed if it finds one that is known to be there. */
+  #dropIfKnown(outcome: DialInput<Connection>, signal: AbortSignal, report: (outcome: DialInput<Connection>) => void): void {
+    if (outcome.type !== 'dialled' || signal.aborted) return report(outcome)
+    const { time, links: { dial } } = this
+    const known = dial.hostsToSkip(outcome.attempt, outcome.resolved)
+    if (known.length === 0) return report(outcome)
+    // Some proxies pass nothing on until the client has spoken, so the wait ends before the dial does.
+    peekHello(outcome.connection, { time, waitMs: dial.limits.dialMs / 2, signal }, (host, connection) => {
+      if (host === null || !known.includes(host)) return report({ ...outcome, connection })
+      hangUp(connection)
+      report({ type: 'dialFailed', attempt: outcome.attempt, error: null })
+    })
   }
 
   async #dial(attempt: DialAttempt, signal: AbortSignal): Promise<DialInput<Connection>> {

@@ -50,7 +50,7 @@ export class Links {
     this.#alarm = alarmOf(core.time, () => this.handle({ type: 'tick' }))
     this.dial = new Dial({ host: core.host, limits: core.limits, random, advertise })
     this.#failures = new BoundedMap(2 * core.limits.outboundMax)
-    this.#dialRunner = new DialRunner(transports, this)
+    this.#dialRunner = new DialRunner(transports, this, core.time)
     this.open = new OpenLinks(core, this)
   }
 

@@ -6,7 +6,9 @@
  * That can change between two dials.
  *
  * A "seeker" is an extra target that dials an address again after a host has answered there, to
- * find more hosts. `resolved-addresses.ts` remembers which host answered where.
+ * find more hosts. `resolved-addresses.ts` remembers which host answered where. A DNS name always has
+ * a seeker. Any other address has one only if it may be the load balancer of this node's replicas,
+ * because those could otherwise pair up, and never meet the rest.
  *
  * A mesh does not keep every host at a name that is "crowded" (`crowded-dns-names.ts`).
  */
@@ -32,8 +34,8 @@ const selfDialsMax = 4
 const seekMs = 1_000
 
 /**
- * If a name resolves to one address only, a seeker dials that address this many times. A different
- * host may answer, which shows that the address is a load balancer.
+ * A seeker dials an address with a known host this many times. A different host may answer, which
+ * shows that the address is a load balancer.
  */
 const rechecksMax = 3
 
@@ -132,10 +134,22 @@ export class DialScheduler {
       // connected. But an address from `connect` that has no host yet may lead to a connected host.
       return owner !== this.dial.host && (!this.#resolved.isOccupied(resolved) || (target.host === null && !target.isSeeker))
     })
-    if (free.length > 0 || target.host !== null) return free
-    // All lead to known hosts, so dial them again. A seeker does that only for a single address,
-    // and only a few times. It may be a load balancer, where another host answers next time.
-    return target.isSeeker && (resolvedUris.length > 1 || target.backoff.failures >= rechecksMax) ? free : resolvedUris
+    if (target.isSeeker) return [...new Set([...free, ...this.#toRecheck(target, resolvedUris)])]
+    return free.length > 0 || target.host !== null ? free : resolvedUris
+  }
+
+  /** See `Dial.hostsToSkip`. */
+  hostsToSkip({ target }: DialAttempt, resolved: string | null): string[] {
+    if (!target.isSeeker || resolved === null || !this.#resolved.mayBeOwnBalancer(resolved)) return []
+    const owner = this.#resolved.owner(resolved)
+    return this.targets.keptHosts().filter((host) => (owner ?? host) === host && !this.dial.needsLink(host))
+  }
+
+  /** Looks for replicas at the addresses that were dialled before this node listened. */
+  listening(now: number): void {
+    for (const uri of [...this.targets.all].flatMap(({ host, uris }) => (host === null ? [] : [...uris]))) {
+      if (this.#resolved.mayBeOwnBalancer(uri)) this.targets.addSeeker(uri, now + seekMs)
+    }
   }
 
   /** Keeps a member as if a crowded name had led to it. `uris` are the addresses that it tells. */
@@ -167,12 +181,13 @@ export class DialScheduler {
    * Handles a hello, if a crowded name has led to a member that was not sought. Returns whether that
    * is so; the link is then to be closed. It happens if members tell other addresses than DNS does.
    */
-  declines(link: Link, { host, life }: PeerIdentity, now: number): boolean {
+  declines(link: Link, peer: PeerIdentity, now: number): boolean {
+    const { host } = peer
     const target = this.#handshakes.get(link)
     if (target === undefined || !this.crowded.skipsMembers(target, link.uri ?? '')) return false
     if (target.host === host || !this.crowded.isThere(host)) return false
     this.#endHandshake(link)
-    if (link.resolved !== null) this.#resolved.record(link.resolved, host, life)
+    if (link.resolved !== null) this.#resolved.record(link.resolved, peer)
     // The search for one host goes on at once if the next dial skips this address.
     if (!target.isSeeker && this.#resolved.owner(link.resolved ?? '') === host) target.repeat(now)
     else this.backOff(target, null, now)
@@ -207,7 +222,8 @@ export class DialScheduler {
    * Handles a peer's hello, which names its host. For a dialled link, records which host answered
    * at the address, and starts a seeker if more hosts may be there.
    */
-  hello(link: Link, { host, life }: PeerIdentity, now: number): void {
+  hello(link: Link, peer: PeerIdentity, now: number): void {
+    const { host } = peer
     const { uri, resolved } = link
     this.targets.markBack(this.targets.of(host))
     const target = this.#endHandshake(link)
@@ -216,13 +232,15 @@ export class DialScheduler {
     const { isSeeker } = target
     this.targets.resetSelfDials(target, uri)
     const wasThere = resolved !== null && this.#resolved.owner(resolved) === host
-    if (resolved !== null) this.#resolved.record(resolved, host, life)
+    if (resolved !== null) this.#resolved.record(resolved, peer)
     const isShared = resolved !== null && this.#resolved.isShared(resolved)
     // A seeker backs off if it found a kept host again, at the same address or through a load
     // balancer. It also backs off if it found a new host, but `outboundMax` is reached.
     if (isSeeker && (this.dial.keeps(host) ? wasThere || isShared : this.isFull)) return this.backOff(target, null, now)
-    const mayLeadToMore = resolved !== null && (resolved !== uri || isShared)
+    const mayBeOwnBalancer = target.uris.has(uri) && this.#resolved.mayBeOwnBalancer(uri)
+    const mayLeadToMore = resolved !== null && (resolved !== uri || mayBeOwnBalancer)
     if (target.host !== null && target.host !== host) {
+      if (mayBeOwnBalancer) this.targets.addSeeker(uri, now + seekMs)
       return this.#otherAnswered(target, { host, uri, mayLeadToMore, isKnown: wasThere || isShared }, now)
     }
     if (target.host === null) this.targets.identify(target, host)
@@ -239,6 +257,10 @@ export class DialScheduler {
     // The other addresses of the name must still be tried. They show whether the host is gone.
     if (target.host !== null && target.resolvedCount > 1 && resolved !== null)
       return this.backOff(target, error, now, selfDialsMax)
+    // The target now prefers its other addresses. But those may be dead, and this one a load balancer.
+    const hasOthers = target.host !== null || target.resolvedCount > 1
+    const mayBeBalancer = uri !== null && resolved !== null && target.uris.has(uri) && !this.dial.uris.includes(resolved)
+    if (hasOthers && mayBeBalancer) this.targets.addSeeker(uri, now + seekMs)
     target.countSelfDial(uri ?? '')
     if (target.host === null && !target.isSeeker && target.selfDials === selfDialsMax) {
       this.dial.request({ type: 'forget', hostOrUri: target.name })
@@ -271,7 +293,7 @@ export class DialScheduler {
    */
   backOff(target: Target, error: Error | null, now: number, tries = 1): void {
     const waitMs = target.postpone(now, tries)
-    if (target.isSeeker) return
+    if (target.isSeeker) return this.#removeIfDone(target)
     this.dial.request({ type: 'backoff', hostOrUri: target.name, waitMs, failures: target.backoff.failures, error })
   }
 
@@ -302,6 +324,19 @@ export class DialScheduler {
       this.#attempts.add(attempt)
       this.dial.request({ type: 'dial', attempt })
     }
+  }
+
+  /** Returns the addresses that a seeker dials although their host is known, to detect a load balancer. */
+  #toRecheck(seeker: Target, resolvedUris: readonly string[]): readonly string[] {
+    if (seeker.backoff.failures >= rechecksMax) return []
+    if (resolvedUris.length === 1) return resolvedUris
+    const isListOfHosts = this.crowded.hasManyAddresses(seeker) || resolvedUris.some((uri) => this.dial.uris.includes(uri))
+    return isListOfHosts ? [] : resolvedUris.filter((uri) => this.#resolved.mayBeOwnBalancer(uri))
+  }
+
+  /** Removes a seeker whose address has proved to be neither a DNS name nor a load balancer. */
+  #removeIfDone(seeker: Target): void {
+    if (seeker.backoff.failures >= rechecksMax && this.#resolved.owner(seeker.name) !== undefined) this.#remove(seeker)
   }
 
   /** Whether a member that DNS does not list should still be dialled at its own addresses. */

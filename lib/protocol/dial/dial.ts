@@ -166,6 +166,14 @@ export class Dial<Connection = unknown> {
     return this.scheduler.resolvedToTry(attempt, resolvedUris)
   }
 
+  /**
+   * Returns the hosts with which a dial that has connected needs no session. If one of them answers,
+   * the caller may hang up, and report `dialFailed`.
+   */
+  hostsToSkip(attempt: DialAttempt, resolved: string | null): string[] {
+    return this.scheduler.hostsToSkip(attempt, resolved)
+  }
+
   /** For the classes in this folder: adds an action to the result of the running `handle`. */
   request(action: DialAction<Connection>): void {
     this.#actions.push(action)
@@ -196,7 +204,8 @@ export class Dial<Connection = unknown> {
       case 'close':
         return this.#close(input.owed ?? [])
       case 'listening':
-        return void (this.uris = input.uris)
+        this.uris = input.uris
+        return this.scheduler.listening(now)
       case 'accepted':
         return this.#accepted(input.connection, input.address, now)
       case 'dialled':
@@ -354,7 +363,9 @@ export class Dial<Connection = unknown> {
       this.scheduler.targets.markLeft(target)
       target.postpone(now)
     }
-    if (wasChosen) this.scheduler.seekSoon(now)
+    // A visitor that does not listen cannot come back behind a name, and must not delay the search.
+    const isVisitor = link.uri === null && target === undefined && (link.message?.uris.length ?? 0) === 0
+    if (wasChosen && !isVisitor) this.scheduler.seekSoon(now)
     if (pair !== undefined) this.#review(pair, error, now)
   }
 

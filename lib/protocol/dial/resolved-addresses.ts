@@ -3,16 +3,18 @@
  * For example, `tcp://db:4000` may resolve to `tcp://10.0.0.7:4000` and `tcp://10.0.0.8:4000`.
  *
  * A resolved address normally leads to one host. It is "shared" if it leads to several, as a load
- * balancer does. That shows when a second host answers there while the first is still connected.
+ * balancer does. That shows when a second host answers there while the first is still connected,
+ * or when both this node and another host have answered there.
  */
 import { BoundedMap } from '../../base/bounded-map.js'
 import type { Dial } from './dial.js'
+import type { PeerIdentity } from './link.js'
 
 /** Above this many addresses, the oldest is evicted. That costs one extra dial. */
 const addressesMax = 1_000
 
 /** The host that last answered at an address. `life` identifies its process; null means this node. */
-type KnownHost = { host: string; life: string | null; isShared: boolean }
+type KnownHost = { host: string; life: string | null; isNode: boolean; isShared: boolean }
 
 export class ResolvedAddresses {
   readonly #entries = new BoundedMap<string, KnownHost>(addressesMax)
@@ -22,13 +24,15 @@ export class ResolvedAddresses {
   constructor(private readonly dial: Dial) {}
 
   /** Records that a host answered at an address; by default this node itself. */
-  record(uri: string, host = this.dial.host, life: string | null = null): void {
+  record(uri: string, peer?: PeerIdentity): void {
+    const { host, life, isNode } = peer ?? { host: this.dial.host, life: null, isNode: true }
     // This node listens at this address, but another host answered. So several processes listen on
     // the same port. Record this node first, so that the code below marks the address as shared.
     if (life !== null && this.dial.uris.includes(uri)) this.record(uri)
     const before = this.#entries.get(uri)
-    const isShared = before !== undefined && (before.isShared || (before.host !== host && this.isOccupied(uri)))
-    this.#entries.set(uri, { host, life, isShared })
+    const isShared = before !== undefined &&
+      (before.isShared || (before.host !== host && (life === null || this.isOccupied(uri))))
+    this.#entries.set(uri, { host, life, isNode, isShared })
   }
 
   /** Forgets where a host has answered, unless that process still has a link. */
@@ -62,6 +66,14 @@ export class ResolvedAddresses {
   isOccupied(uri: string): boolean {
     const entry = this.#entries.get(uri)
     return entry !== undefined && (entry.life === null || this.dial.link(entry.host)?.peer?.life === entry.life)
+  }
+
+  /**
+   * Whether an address may be the load balancer of this node and its replicas: this node listens, and
+   * has found itself or another node there.
+   */
+  mayBeOwnBalancer(uri: string): boolean {
+    return this.dial.uris.length > 0 && this.#entries.get(uri)?.isNode === true
   }
 
   isShared(uri: string): boolean {

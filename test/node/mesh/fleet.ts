@@ -46,6 +46,8 @@ export class Fleet {
   readonly dials: { host: string; uri: string; at: number }[] = []
   /** What other addresses with a name resolve to. */
   readonly names = new Map<string, string[]>()
+  /** Load balancers by their address. Each returns the address to which it leads a host's dial. */
+  readonly balancers = new Map<string, (host: string) => string>()
   /** What the nodes emitted as `error`. */
   readonly errors: unknown[] = []
   /** The bytes that have arrived at all hosts. */
@@ -247,7 +249,7 @@ export class Fleet {
         // As TCP does, the dial tries again each second while nothing answers.
         const knock = (): void => {
           if (signal.aborted || host.state !== 'running') return
-          const listener = this.#listeners.get(uri)
+          const listener = this.#listeners.get(this.balancers.get(uri)?.(host.name) ?? uri)
           const isLost = listener === undefined ? this.#unpowered.has(new URL(uri).hostname) : this.#isCut(host, listener.host)
           if (isLost) return void this.clock.after(1_000, knock)
           this.#hasPromises = true

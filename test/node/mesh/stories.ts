@@ -227,7 +227,7 @@ export const stories = {
       fleet.start('h3', { connect: uriOf(1), mesh: false, expect: [] })
       const { length } = fleet.dials
       await fleet.run(120_000)
-      return fleet.dials.slice(length).filter(({ host }) => host === 'h2').length
+      return fleet.dials.slice(length).filter(({ host, uri }) => host === 'h2' && uri === uriOf(3)).length
     }
   },
 

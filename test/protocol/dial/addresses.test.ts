@@ -147,6 +147,7 @@ test('stops keeping a host when its service name leads only to others, and finds
 
 test('looks for more hosts at an address where several have answered', (t) => {
   const a = new Record('a')
+  a.dial.input({ type: 'listening', uris: ['m:a'] })
   a.dial.connect(['m:balancer'], 0)
   mirror(a, 1, 'm:balancer')
   a.dial.tick(300)
@@ -173,6 +174,7 @@ test('looks for more hosts at an address where several have answered', (t) => {
 
 test('looks for hosts at a shared address soon when a link falls silent', (t) => {
   const a = new Record('a')
+  a.dial.input({ type: 'listening', uris: ['m:a'] })
   a.dial.connect(['m:balancer'], 0)
   mirror(a, 1, 'm:balancer')
   a.dial.tick(300)

@@ -1,0 +1,143 @@
+/**
+ * Tests that replicas behind their own load balancer all sync, and that the search disturbs nobody else.
+ */
+import test from 'tape'
+import { createNode, ws, type NodeOptions, type Transport } from '../../lib/entries/node.js'
+import { listening, nodeOf, until } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
+import { Fleet, uriOf, type HostOptions } from './mesh/fleet.js'
+
+const [front, secondFront, dead, name] = [uriOf(100), uriOf(101), uriOf(102), 'tcp://balancer:4000']
+const replicas = [1, 2, 3, 4]
+const partnerOf = (i: number): number => (i % 2 === 1 ? i + 1 : i - 1)
+
+/** Starts four replicas. The first `count` dials of each lead to `firstOf` it, and later ones go round robin. */
+function balanced(options: HostOptions, count = 1, firstOf = partnerOf): Fleet {
+  const fleet = new Fleet(1, {})
+  const dials = new Map<string, number>()
+  const route = (host: string): string => {
+    const turn = (dials.get(host) ?? 0) + 1
+    dials.set(host, turn)
+    return uriOf((firstOf(Number(host)) - 1 + Math.max(0, turn - count)) % replicas.length + 1)
+  }
+  fleet.balancers.set(front, route).set(secondFront, route)
+  for (const i of replicas) fleet.start(String(i), options).store.counter('starts').increment()
+  return fleet
+}
+
+async function syncs(fleet: Fleet, msMax = 20_000): Promise<boolean> {
+  const isSynced = (): boolean => replicas.every((i) => fleet.node(String(i)).store.counter('starts').value === replicas.length)
+  return await fleet.until(isSynced, msMax) <= msMax
+}
+
+const addresses: Record<string, string[]> = {
+  'an IP address': [],
+  'a name': [front],
+  'a name with two addresses': [front, secondFront],
+  'a name with a dead address': [dead, front]
+}
+
+for (const [what, resolved] of Object.entries(addresses)) {
+  for (const [whom, firstOf] of Object.entries({ 'each other in pairs': partnerOf, themselves: (i: number) => i })) {
+    test(`syncs all replicas when ${what} first leads them to ${whom}`, async (t) => {
+      const fleet = balanced({}, 3, firstOf)
+      fleet.names.set(name, resolved)
+      for (const { node } of fleet.running) node.connect(resolved.length === 0 ? front : name)
+      t.ok(await syncs(fleet))
+      t.deepEqual(fleet.errors, [])
+    })
+  }
+}
+
+test('syncs all replicas while visitors keep leaving', slow, async (t) => {
+  const fleet = balanced({ connect: front })
+  const visitor = fleet.start('visitor', { listen: undefined })
+  for (let visit = 0; visit < 12; visit += 1) {
+    // The visitor would carry data between the pairs, so only their links show that they have met.
+    for (const i of replicas) visitor.connect(uriOf(i))
+    await fleet.run(300)
+    for (const i of replicas) visitor.disconnect(String(i))
+    await fleet.run(100)
+  }
+  t.deepEqual(fleet.unlinked('1'), ['visitor'])
+})
+
+test('syncs all replicas when the balancer passes nothing on until the client has spoken', async (t) => {
+  const create = (options: NodeOptions) => {
+    const inner = options.transports?.['tcp'] as Transport
+    const connect: Transport['connect'] = async (uri, signal) => {
+      const connection = await inner.connect(uri, signal)
+      let held: (() => void)[] | null = []
+      return {
+        ...connection,
+        source: (
+          abort,
+          cb
+        ) => (held === null ? connection.source(abort, cb) : void held.push(() => connection.source(abort, cb))),
+        sink(read) {
+          const reads = held ?? []
+          held = null
+          connection.sink(read)
+          for (const run of reads) run()
+        }
+      }
+    }
+    return createNode({ ...options, transports: { tcp: { ...inner, connect } } })
+  }
+  t.ok(await syncs(balanced({ connect: front, create: create as typeof createNode })))
+})
+
+test('dials a balancer once while it does not listen, and finds all replicas when it does', async (t) => {
+  const fleet = balanced({})
+  const late = fleet.start('5', { listen: undefined, connect: front })
+  await fleet.run(60_000)
+  t.equal(fleet.dials.length, 1)
+  late.listen(uriOf(5))
+  await listening(late)
+  t.ok(await syncs(fleet))
+})
+
+test('keeps dialling the balancer when it has led to this node after the only other replica crashed', async (t) => {
+  const fleet = new Fleet(1, {})
+  let backend = 2
+  fleet.balancers.set(front, () => uriOf(backend))
+  fleet.start('a', { connect: front })
+  for (const host of ['b', 'c']) fleet.start(host)
+  await fleet.run(5_000)
+  backend = 1
+  fleet.crash('b')
+  await fleet.run(10_000)
+  backend = 3
+  await fleet.run(31_000)
+  t.deepEqual(fleet.unlinked('a'), [])
+})
+
+test('dials a single host three more times, and neither end notices', async (t) => {
+  const seen: string[] = []
+  const fleet = new Fleet(1, { key: 'sixteen bytes or more', authorize: () => seen.push('authorize') > 0 })
+  for (const node of [fleet.start('a'), fleet.start('b', { connect: uriOf(1) })]) {
+    for (const event of ['connect', 'disconnect', 'sync', 'error'] as const) node.store.on(event, () => seen.push(event))
+    for (const event of ['reconnect', 'backoff', 'refused'] as const) node.on(event, () => seen.push(event))
+  }
+  await fleet.run(500)
+  const { length } = seen
+  await fleet.run(100_000)
+  t.deepEqual([fleet.dials.length, seen.slice(length)], [4, []])
+  fleet.start('c', { connect: uriOf(2) })
+  await fleet.run(500)
+  fleet.crash('c')
+  await fleet.run(60_000)
+  t.equal(fleet.dials.filter(({ host }) => host === 'b').length, 4, 'and not again when it loses another host')
+})
+
+test('finds a further replica when a balancer of WebSockets first leads to the same one twice', slow, async (t) => {
+  const [inner, listen] = [ws(), 'ws://127.0.0.1:0']
+  const [b, c] = [nodeOf(t, 'b', { listen }), nodeOf(t, 'c', { listen })]
+  await Promise.all([listening(b), listening(c)])
+  b.store.on('error', (error) => t.fail(String(error)))
+  let dials = 0
+  const connect: Transport['connect'] = (_, signal) => inner.connect(String((dials++ < 2 ? b : c).info()), signal)
+  const a = nodeOf(t, 'a', { listen, connect: 'ws://balancer', transports: { ws: { ...inner, connect } } })
+  await until('it has found both', () => a.peers().length === 2)
+  t.deepEqual(a.peers().map(({ host }) => host), ['b', 'c'])
+})
