@@ -1,16 +1,20 @@
 /**
- * Reconnects today's hosts, which offer to compare long version vectors in parts, to released ones.
+ * Reconnects today's hosts, which offer to compare long version vectors by sketches, to released ones.
  */
 import test, { type Test } from 'tape'
 import * as Main from '../../index.js'
 import type * as Signing from '../../lib/entries/signed.js'
-import { bob, carl, hostOf, meet, net } from '../signed/hosts.js'
-import { giveLives } from '../signed/summary-stories.js'
+import { bob, carl, hostOf, meet, net, type Host, type Person } from '../signed/hosts.js'
+import { Line } from '../signed/line.js'
+import { circle, giveLives } from '../signed/summary-stories.js'
 import { crowd } from '../sim/parts-stories.js'
 import { Clock } from '../support/clock.js'
 import { forEachRelease, isAtLeast } from '../support/released.js'
 
 const writers = 260
+
+/** What today's hello and proof may add to those of any release. */
+const offerBytes = 50
 
 /** Lets both hosts count while they are apart, twice. The second visit lasts until a signed check is over. */
 function reconnect(t: Test, clock: Clock, hosts: [Main.Store, Main.Store], name: string): void {
@@ -35,6 +39,19 @@ forEachRelease('reconnects to hosts with long vectors', (project, version) => {
     )
     reconnect(t, clock, hosts as [Main.Store, Main.Store], 'x')
   })
+
+  test(`acknowledges a first sync in both directions with a host of ${version}`, async (t) => {
+    const clock = new Clock()
+    const old = await project.load<typeof Main>('.')
+    for (const [full, empty] of [[old, Main], [Main, old]] as const) {
+      const options = { time: clock, now: clock.date }
+      const hub = crowd(clock, full.createStore({ host: 'hub', ...options }), writers)
+      const newcomer = empty.createStore({ host: 'newcomer', ...options })
+      const { errors } = new Line(clock, hub, newcomer)
+      clock.run(1_000)
+      t.deepEqual([newcomer.counter('x').value, hub.peers().find(({ connected }) => connected)?.lag, errors], [writers, 0, []])
+    }
+  })
   if (!isAtLeast(version, '0.4.0')) return
 
   test(`exchanges only the new changes with a signed host of ${version} when the vector is long`, async (t) => {
@@ -48,5 +65,21 @@ forEachRelease('reconnects to hosts with long vectors', (project, version) => {
     giveLives(clock, [old, today], writers)
     reconnect(t, clock, [old, today], 'old')
     t.deepEqual([old, today].map((host) => host.statistics().differences), [0, 0])
+  })
+
+  test(`costs a signed host of ${version} no more than a pub of its version when nothing is new`, async (t) => {
+    const clock = new Clock()
+    const [{ createStore }, { signed }] = [await project.load<typeof Main>('.'), await project.load<typeof Signing>('./signed')]
+    const oldHostOf = async ({ keys }: Person): Promise<Host> => {
+      const me = await signed({ keys, follow: circle.map(({ id }) => id) })
+      return Object.assign(createStore({ signed: me, net, time: clock, now: clock.date }), { me })
+    }
+    const [phone, oldPub, pub] = [await oldHostOf(bob), await oldHostOf(carl), hostOf(clock, carl, { follow: circle })]
+    giveLives(clock, [oldPub], 40)
+    meet(clock, pub, oldPub)
+    meet(clock, phone, pub)
+    const [before, after] = [new Line(clock, phone, oldPub).last(20_000), new Line(clock, phone, pub).last(20_000)]
+    t.deepEqual([phone.counter('old').value, after.errors], [40, []])
+    t.ok(after.bytes <= before.bytes + offerBytes, `${after.bytes} bytes, and ${before.bytes} before`)
   })
 })

@@ -159,22 +159,23 @@ function fieldsOf({ v, h, i, net: itsNet, x, f, nonce }: Hello): string[] {
   return [String(v), h, i, itsNet, x, netstrings(f), nonce]
 }
 
-export type HandOptions = { signer?: Person; follow?: object | null; vector?: object | null }
+export type HandOptions = { signer?: Person; follow?: object | null; vector?: object | null; features?: string[]; proof?: object }
 
 /** A peer that proves a person's identity, and then says what the test tells it to. */
 export class Hand extends FakePeer {
   readonly #numbers = new Map<string, number>()
   #sent = 0
 
-  constructor(private readonly clock: Clock, host: Store, as: Person, options: HandOptions = {}) {
+  constructor(private readonly clock: Clock, host: Pick<Store, 'createStream'>, as: Person, options: HandOptions = {}) {
     super(host.createStream())
     const { signer = as, follow = { follow: [], unfollow: [], all: true }, vector = {} } = options
-    const hello: Hello = { v: 1, h: `${as.id}/hand`, i: '1', net, x: '-', f: ['signed'], nonce: '0'.repeat(32) }
+    const f = ['signed', ...options.features ?? []]
+    const hello: Hello = { v: 1, h: `${as.id}/hand`, i: '1', net, x: '-', f, nonce: '0'.repeat(32) }
     this.tell(hello)
     // A host with a journal greets once that is written.
     while (this.heard.length === 0) clock.run(1)
     const input = netstrings(['pull-gossip hello 1', ...fieldsOf(hello), ...fieldsOf(this.heard[0] as Hello)])
-    this.tell({ proof: [], sig: signature(signer, input) })
+    this.tell({ proof: [], sig: signature(signer, input), ...options.proof })
     if (follow !== null) this.tell(follow)
     if (vector !== null) this.tell({ a: vector })
   }

@@ -46,7 +46,7 @@ test('exchanges exactly the new changes, however many writers have written at ea
   t.end()
 })
 
-test('sends the differing parts in several messages when most writers have written', slow, (t) => {
+test('sends the differing entries in several messages when most writers have written', slow, (t) => {
   const { world, a, b } = crowdedPair(1_000)
   world.visit(a, hello('visitor'), ...Array.from({ length: 600 }, (_, i) => made([i, `writer-${i}~1`], [2], ['y'])))
   const link = world.link(a, b, { latencyMs: 10 })
@@ -132,12 +132,12 @@ test("sends a digest and sums when the store is a page's, without a journal", (t
   t.end()
 })
 
-test('brings one write in 2 kB, and in a second at 32 kbit/s, when the hosts have 3,000 writers', slow, (t) => {
+test('brings one write in 1.3 kB, and in a second at 32 kbit/s, when the hosts have 3,000 writers', slow, (t) => {
   const { world, a, b } = crowdedPair(3_000)
   a.increment('y')
   const link = world.link(a, b, { latencyMs: 50, bytesPerMs: 4 })
   world.run(1_000)
   t.equal(b.read('y'), 1)
-  t.ok(link.bytes() <= 2_000, `${link.bytes()} bytes`)
+  t.ok(link.bytes() <= 1_300, `${link.bytes()} bytes`)
   t.end()
 })
