@@ -34,22 +34,7 @@ export function observerOf(core: Core): GossipListener {
       reviewAcks(session)
       if (!session.isHidden) core.notify('sync', core.peer(session))
     },
-    disconnect: (session, error) => {
-      const host = session.peer?.host
-      core.lostWrites.ended(session, error)
-      if (host !== undefined) core.coherence.disconnected(host, session, core.replica.sessions)
-      if (error !== null && session.options.isAwaited !== false) core.lastFailure.note(error, session.options.id)
-      const { newest } = core.replica.sessions
-      core.membership?.detach(session)
-      if (host !== undefined) core.reviewPeers(host, session.peer)
-      else core.ackWaiter?.endedUnnamed()
-      if (host === undefined) core.lostWrites.reviewExit()
-      core.gracefulClose?.review(session)
-      if (host !== undefined && !session.isHidden) core.notify('disconnect', core.peer(session), error)
-      if (host === undefined && error !== null) core.notify('error', error)
-      core.streams.ended(session, error)
-      core.readiness?.ended(session, error, newest)
-    },
+    disconnect: (session, error) => disconnected(core, session, error),
     refused: (session, code, count, by) => core.notify('refused', { peer: core.peer(session), code, count, by }),
     obstacle: (session) => core.notify('obstacle', core.peer(session)),
     differ: (session, count) => core.notify('differs', { peer: core.peer(session), count }),
@@ -65,4 +50,21 @@ export function observerOf(core: Core): GossipListener {
     },
     fault: (error) => core.reportError(error)
   }
+}
+
+function disconnected(core: Core, session: Session, error: Error | null): void {
+  const host = session.peer?.host
+  core.lostWrites.ended(session, error)
+  if (host !== undefined) core.coherence.disconnected(host, session, core.replica.sessions)
+  if (error !== null && session.options.isAwaited !== false) core.lastFailure.note(error, session.options.id)
+  const { newest } = core.replica.sessions
+  core.membership?.detach(session)
+  if (host !== undefined) core.reviewPeers(host, session.peer)
+  else core.ackWaiter?.endedUnnamed()
+  if (host === undefined) core.lostWrites.reviewExit()
+  core.gracefulClose?.review(session)
+  if (host !== undefined && !session.isHidden) core.notify('disconnect', core.peer(session), error)
+  if (host === undefined && error !== null) core.notify('error', error)
+  core.streams.ended(session, error)
+  core.readiness?.ended(session, error, newest)
 }

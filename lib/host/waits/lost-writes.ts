@@ -59,22 +59,22 @@ export class LostWrites {
     const { core } = this
     const { peer, options, withholds } = session
     const [name, sent] = [session.peerName ?? unknownPeer, sentBy(session)]
+    if (core.expects(name)) this.#noteSent(name, sent, peer !== null && !core.isClosed)
     // `GracefulClose` reports on its own peers, unless a filter keeps them from confirming.
-    if (core.isClosed && peer !== null && (!withholds || session.isAckAnswered)) return
+    const isReported = core.isClosed && peer !== null && (!withholds || session.isAckAnswered)
+    if (isReported || !session.sends) return
     if (core.expects(name)) {
-      if (!core.isClosed) this.#noteSent(name, sent, peer !== null)
-      if (session.sends && (session.left || (core.isClosed && withholds))) remember(this.#unreached, name, sent)
-    } else if (options.isAwaited === true && session.sends && !core.coherence.hasHostFor(options.id)) {
-      const isRefused = isServerMissing(error) || isServerMissing(error?.cause)
-      if (peer === null && (options.expected || isRefused)) remember(this.#unreached, name, sent)
+      if (session.left || (core.isClosed && withholds)) remember(this.#unreached, name, sent)
+    } else if (options.isAwaited === true && !core.coherence.hasHostFor(options.id)) {
+      if (peer === null && (options.expected || isRefusedDial(error))) remember(this.#unreached, name, sent)
       else if (!options.expected) this.#lastPeer = [name, sent]
     }
   }
 
-  /** A failed redial changes nothing, and neither does the receiving one of two one-way streams. */
-  #noteSent(host: string, sent: Sent, hasGreeted: boolean): void {
+  /** A failed redial replaces no entry, and neither does the receiving one of two one-way streams. */
+  #noteSent(host: string, sent: Sent, canReplace: boolean): void {
     if (this.core.replica.sessions.with(host).some(({ canConfirm }) => canConfirm)) return
-    if ((hasGreeted && sent !== 'none') || (this.#sent.get(host) ?? 'none') === 'none') remember(this.#sent, host, sent)
+    if ((canReplace && sent !== 'none') || (this.#sent.get(host) ?? 'none') === 'none') remember(this.#sent, host, sent)
   }
 
   /** Call when the program says that it no longer waits for a host. */
@@ -191,6 +191,10 @@ export class LostWrites {
       coherence.isExpectedById(name) || (name === this.#readyPeer?.[0] && !this.#unreached.has(name))
     return { host, peers, failure: failure ?? lastFailure.watch()(), canBeVisitors: peers.every(canBeVisitor) }
   }
+}
+
+function isRefusedDial(error: Error | null): boolean {
+  return isServerMissing(error) || isServerMissing(error?.cause)
 }
 
 function sentBy({ peer, permit, withholds, options }: Session): Sent {

@@ -254,6 +254,9 @@ const recipients: Record<string, [visit: (store: Store) => void, peers: string[]
   'a host that was to get nothing has never answered': [(store) => {
     new FakePeer(store.createStream({ host: 'source', send: false })).stop()
   }, []],
+  'a host that is to get nothing has not answered yet': [(store) => {
+    new FakePeer(store.createStream({ host: 'source', send: false }))
+  }, []],
   'a host that first got nothing is now sent all, and is slow': [(store) => {
     new FakePeer(store.createStream('server', { send: false })).hello('server').stop()
     connectSlowPeer(store)
