@@ -4,8 +4,9 @@
 import test from 'tape'
 import { find } from '../sim/mutations.js'
 import { signedMutations } from '../sim/mutations/signed.js'
-import { plant, replace } from '../sim/plant.js'
+import { plant } from '../sim/plant.js'
 import { faultsIn, knownSeeds, seedsOf, testOnce, toldOf } from '../sim/seeds.js'
+import { summariesEverywhere } from '../sim/sketches-everywhere.js'
 import { slow, slowAmong } from '../support/slow.js'
 import { signedHistory } from './history.js'
 import { stories } from './stories.js'
@@ -29,7 +30,7 @@ test('keeps every promise when relays lie, authors equivocate and backups are re
 })
 
 test('keeps every promise when even hosts with few authors begin with summaries', slow, (t) => {
-  t.teardown(plant([replace('whether a host offers sketches', () => () => true)]))
+  t.teardown(plant(summariesEverywhere))
   const seeds = seedsOf(50)
   t.deepEqual(faultsIn(seeds, signedHistory), [], toldOf(seeds))
   t.end()

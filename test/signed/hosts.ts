@@ -159,6 +159,11 @@ function fieldsOf({ v, h, i, net: itsNet, x, f, nonce }: Hello): string[] {
   return [String(v), h, i, itsNet, x, netstrings(f), nonce]
 }
 
+/** The `sig` of a proof, for the signer's hello and its peer's. */
+export function proofOf(signer: Person, own: unknown, peers: unknown): string {
+  return signature(signer, netstrings(['pull-gossip hello 1', ...fieldsOf(own as Hello), ...fieldsOf(peers as Hello)]))
+}
+
 export type HandOptions = { signer?: Person; follow?: object | null; vector?: object | null; features?: string[]; proof?: object }
 
 /** A peer that proves a person's identity, and then says what the test tells it to. */
@@ -174,8 +179,7 @@ export class Hand extends FakePeer {
     this.tell(hello)
     // A host with a journal greets once that is written.
     while (this.heard.length === 0) clock.run(1)
-    const input = netstrings(['pull-gossip hello 1', ...fieldsOf(hello), ...fieldsOf(this.heard[0] as Hello)])
-    this.tell({ proof: [], sig: signature(signer, input), ...options.proof })
+    this.tell({ proof: [], sig: proofOf(signer, hello, this.heard[0]), ...options.proof })
     if (follow !== null) this.tell(follow)
     if (vector !== null) this.tell({ a: vector })
   }

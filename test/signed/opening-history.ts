@@ -167,13 +167,14 @@ class History {
   }
 
   #checkAtRest(link: SteppedLink): void {
-    for (const lane of link.lanes) lane.free()
+    link.free()
     this.#world.clock.run(1_000)
     deepEqual(link.errors, [], `no session fails: ${link.errors.join()}`)
     for (const [player, peer] of this.#pairs) {
       const { store, person: owner } = player.device
       const held = new Set(this.#commonAt(player))
-      ok(this.#commonAt(peer).every((name) => held.has(name)), 'gets all posts that both follow')
+      const missing = this.#commonAt(peer).find((name) => !held.has(name))
+      equal(missing, undefined, `gets all posts that both follow: ${store.host} lacks ${missing}`)
       const { synced, lag, obstacle } = store.peers().find(({ host }) => host === peer.device.store.host) ?? {}
       ok(synced, 'gets in sync')
       equal(lag, 0, 'gets all acknowledgements')

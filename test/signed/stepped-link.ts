@@ -1,12 +1,13 @@
 /**
  * Connects two stores, and moves a frame only when the test says so.
  */
-import type { Store, Stream } from '../../index.js'
+import type { Frame, Store, Stream } from '../../index.js'
 import { FakePeer } from '../support/stores.js'
 
 /** One direction of a link. */
 class Lane {
-  readonly #underWay: unknown[] = []
+  readonly arrived: Frame[] = []
+  readonly #underWay: Frame[] = []
   readonly #input: FakePeer
   #isReading = false
   #isFree = false
@@ -22,14 +23,17 @@ class Lane {
     this.from.source(null, (end, frame) => {
       if (end) return
       this.#isReading = false
-      this.#underWay.push(JSON.parse(JSON.stringify(frame)))
+      this.#underWay.push(JSON.parse(JSON.stringify(frame)) as Frame)
       if (this.#isFree) this.free()
     })
   }
 
   /** Lets the oldest frame arrive. */
   deliver(): void {
-    if (this.#underWay.length > 0) this.#input.say(this.#underWay.shift())
+    const frame = this.#underWay.shift()
+    if (frame === undefined) return
+    this.arrived.push(frame)
+    this.#input.say(frame)
   }
 
   /** From now on, each frame arrives immediately. */
@@ -55,6 +59,17 @@ export class SteppedLink {
     const [left, right] = [a.createStream({ host: b.host, onEnd }), b.createStream({ host: a.host, onEnd })]
     this.#streams = [left, right]
     this.lanes = [new Lane(left, right), new Lane(right, left)]
+  }
+
+  /** Moves both directions on by one frame. */
+  step(): void {
+    for (const lane of this.lanes) lane.deliver()
+    for (const lane of this.lanes) lane.read()
+  }
+
+  /** From now on, all frames arrive immediately. */
+  free(): void {
+    for (const lane of this.lanes) lane.free()
   }
 
   /** Loses the frames under way. If only one of the `ends` notices, the other stays half open. */

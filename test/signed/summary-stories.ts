@@ -1,14 +1,14 @@
 /**
- * Stories about sessions that begin with summaries. Each throws if a promise is broken.
+ * Stories about sessions that begin with sketches, or with the summaries of older hosts. Each throws if a promise is broken.
  */
-import { deepEqual, equal } from 'node:assert'
+import { deepEqual, equal, ok } from 'node:assert'
 import type { Frame, Source } from '../../index.js'
-import { limits } from '../../lib/base/limits.js'
 import { sketchAuthorsMin } from '../../lib/protocol/sync/sketch.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'
 import { count, crowdOf } from './follow-stories.js'
 import { ann, bob, carl, eve, give, hostOf, link, Machine, meet, seal, type Host, type HostOptions } from './hosts.js'
+import { SteppedLink } from './stepped-link.js'
 
 /** A list that is long enough for a summary. */
 export const circle = [ann, bob, carl, ...crowdOf(80)]
@@ -72,6 +72,23 @@ export const summaryStories = {
       }
     }
   },
+  'takes an acknowledgement back when a block comes between two rounds of symbols'(): void {
+    for (let blockStep = 4; blockStep <= 6; blockStep += 1) {
+      const clock = new Clock()
+      const [phone, pub] = [hostOf(clock, bob, { random: () => 0.5 }), hostOf(clock, carl, { random: () => 0.25 })]
+      giveLives(clock, [phone], 50)
+      giveLives(clock, [pub], 59)
+      const stepped = new SteppedLink(phone, pub)
+      for (let step = 0; step < 20; step += 1) {
+        if (step === blockStep) { for (const change of ['block', 'follow'] as const) phone.me[change](ann.id) }
+        stepped.step()
+        clock.run(1)
+        const hasHeard = stepped.lanes[0].arrived.some((frame) => 'unfollow' in frame && frame.unfollow.length > 0)
+        ok(!hasHeard || (pub.peers()[0]?.lag ?? 0) >= 59 - phone.counter('old').value, `step ${step}`)
+      }
+      equal(phone.counter('old').value, 59)
+    }
+  },
   'tells the peer of a block when it comes at any moment of the opening'(): void {
     const clock = new Clock()
     const [phone, pub] = equalHosts(clock)
@@ -114,7 +131,7 @@ export const summaryStories = {
     const hosts = equalHosts(clock)
     hosts.forEach((host, i) => give(clock, host, [seal(ann, `${ann.id}/a~1`, 'counter', [{ seq: 1, name: 'n', body: 1 + i }])]))
     linkSlowly(clock, ...hosts, [], (frame) => ('a' in frame ? { ...frame, y: undefined } : frame))
-    clock.run(limits.timeoutMs + 25_000)
+    clock.run(30_000)
     deepEqual(hosts.map((host) => host.counter('n').value), [2, 2])
   },
   'acknowledges no change by a summary when the journal lacks it'(): void {

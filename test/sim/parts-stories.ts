@@ -1,5 +1,5 @@
 /**
- * Stories about long version vectors, which hosts compare in parts. Each throws if a promise is broken.
+ * Stories about long version vectors, which hosts compare by sketches. Each throws if a promise is broken.
  */
 import { deepEqual, equal, notEqual, ok } from 'node:assert'
 import type { Store } from '../../index.js'
@@ -9,7 +9,7 @@ import { Clock } from '../support/clock.js'
 import { FakePeer, storeAt } from '../support/stores.js'
 import type { Host } from './host.js'
 import type { Message } from './link.js'
-import { hello, made, World } from './world.js'
+import { hello, made, World, type Probe } from './world.js'
 
 /** The frames of a visitor that brings one count in `x` from each of `count` writers. */
 export function crowdFrames(count: number): object[] {
@@ -23,6 +23,19 @@ export function crowdedPair(count = 300): { world: World; a: Host; b: Host } {
   const [a, b] = [world.host('a'), world.host('b')]
   for (const host of [a, b]) world.visit(host, ...crowdFrames(count))
   return { world, a, b }
+}
+
+/** The hosts of test/golden/sketch.ndjson. Eight symbols are too few for the eight changes that `b` lacks. */
+export function pairWithNews(): ReturnType<typeof crowdedPair> {
+  const pair = crowdedPair(100)
+  pair.world.visit(pair.a, hello('visitor'), ...Array.from({ length: 8 }, (_, i) => made([i, `writer-${i}~1`], [2], ['y'])))
+  return pair
+}
+
+/** Offers sketches to a host, and returns the message with its first symbols. */
+function offerSketch(world: World, host: Host): { probe: Probe; first: Message } {
+  const probe = world.probe(host).say(hello('c', 'other', { f: ['sketch'] }))
+  return { probe, first: probe.hear()[1] ?? {} }
 }
 
 /** Gives a store the changes of `crowdFrames`. */
@@ -41,7 +54,7 @@ export function keysIn(messages: readonly Message[]): string[] {
 }
 
 export const partsStories = {
-  'sends only the new changes and the entries of their parts when a few writers have written'(): void {
+  'sends only the new changes and their entries when a few writers have written'(): void {
     const { world, a, b } = crowdedPair()
     world.visit(a, hello('visitor'), made([1, 'writer-7~1'], [2], ['y']))
     b.increment('y')
@@ -90,5 +103,45 @@ export const partsStories = {
       return world.probe(a).say(hello('c', digest, { f: ['sketch'] })).hear().find(({ sums }) => sums !== undefined)?.['sums']
     })
     notEqual(first, second)
+  },
+  'loses no change, and confirms none early, when the link is cut after any frame of the opening'(): void {
+    for (let frames = 1; frames <= 12; frames += 1) {
+      const { world, a, b } = pairWithNews()
+      const link = world.link(a, b)
+      link.free = false
+      for (let i = 0; i < frames; i += 1) link.pass(i % 2 === 0 ? link.left : link.right)
+      ok(b.read('y') === 8 || (link.left.peer?.lag !== 0 && !link.right.synced), `after ${frames} frames`)
+      link.cut()
+      const next = world.link(a, b)
+      world.run(200)
+      deepEqual([b.read('y'), link.changes() + next.changes(), next.left.peer?.lag], [8, 8, 0])
+    }
+  },
+  'is in sync only after a claim when the symbols are equal'(): void {
+    const { world, a } = crowdedPair()
+    const { probe, first } = offerSketch(world, a)
+    probe.say(first).hear()
+    equal(probe.session.synced, false)
+    probe.say({ a: {}, y: true }).hear()
+    equal(probe.session.synced, true)
+  },
+  'doubles its symbols up to the length of its vector, and confirms nothing, when a peer makes its own up'(): void {
+    const { world, a } = crowdedPair()
+    const { probe, first } = offerSketch(world, a)
+    const sizes: number[] = []
+    for (let sent = first; typeof sent['sums'] === 'string' && sizes.length < 7;) {
+      sizes.push((sizes.at(-1) ?? 0) + sent['sums'].length / 16)
+      sent = probe.say({ ...sent, sums: 'A'.repeat(sent['sums'].length) }).hear()[0] ?? {}
+    }
+    deepEqual([sizes, probe.session.peer?.lag], [[8, 16, 32, 64, 128, 256], 300])
+  },
+  'ends no other session when symbols are cut, missing or not due'(): void {
+    const { world, a, b } = crowdedPair()
+    const link = world.link(a, b)
+    const { first } = offerSketch(world, a)
+    for (const frames of [[{ ...first, sums: 'AAAA' }], [{ a: {} }], [first, first]]) {
+      deepEqual(offerSketch(world, a).probe.say(...frames).hear(), [{ b: 'frame' }])
+    }
+    equal(link.left.state, 'open')
   }
 }

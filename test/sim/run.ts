@@ -7,7 +7,10 @@
  * Random histories of rooms: `npm run sim -- --rooms --seed 7`, or `--from 1 --count 300 [--mutation NAME]`. With `--seed`, a
  * failing history is shrunk and printed. `TRACE=1` prints its frames.
  *
- * Random histories of `ready`, `settled` and `close`: `npm run sim -- --waits stores`, `floods`, `nodes` or `rooms`, with the same options as rooms.
+ * Random histories of `ready`, `settled` and `close`: `npm run sim -- --waits stores`, with the same options as rooms.
+ * waits/script.ts lists the other sorts.
+ *
+ * With `--sketches`, even the small stores of these histories compare their vectors by sketches.
  *
  * One network of stores: `npm run sim -- --hosts 1000 --topology random:8 --seed 7 [--seconds 10] [--writers 10] [--rate 5] [--faults] [--limit graceMs=4000]… [--json]
  * [--svg FILE]`. It fails if anything is missed or miscounted.
@@ -22,6 +25,7 @@ import { mutations, histories } from './mutations.js'
 import { plant } from './plant.js'
 import { runSchedule } from './schedule.js'
 import type { ScheduleOptions } from './schedule.js'
+import { sketchesEverywhere } from './sketches-everywhere.js'
 import { runWaits } from './waits/run.js'
 
 const { values } = parseArgs({
@@ -33,6 +37,7 @@ const { values } = parseArgs({
     liar: { type: 'boolean', default: false },
     kinds: { type: 'boolean', default: false },
     rooms: { type: 'boolean', default: false },
+    sketches: { type: 'boolean', default: false },
     waits: { type: 'string' },
     history: { type: 'string' },
     mutation: { type: 'string' },
@@ -118,6 +123,7 @@ function runHistories(): boolean {
 
 /** Does what the options ask for; says whether all went well. */
 async function run(): Promise<boolean> {
+  if (values.sketches) plant([sketchesEverywhere])
   if (values.rooms) return runRooms(from, count, values.mutation)
   if (values.waits !== undefined) return runWaits(values.waits, from, count, values.mutation)
   return values.hosts !== undefined || values.topology !== undefined ? runNetwork() : runHistories()

@@ -1,6 +1,7 @@
 /**
  * Defines planted mistakes in what a member repairs, and in what it does about its pub's time and space.
  */
+import { replace as replaceInSessions } from '../../sim/plant.js'
 import type { Mistake } from './mistake.js'
 import { replace } from './spots.js'
 
@@ -8,6 +9,15 @@ const extended = 'repairs a name of two hours that was extended while a member w
 const early = 'is not settled until the time of a write has come, when a reader refuses it'
 
 export const repairMistakes: readonly Mistake[] = [
+  {
+    name: "a member's sketch has its own lives",
+    story: 'keeps an early write unconfirmed when a reconnect stops after the sketch',
+    patches: [replaceInSessions('how a hello is handled', (real) =>
+      function(message) {
+        Object.assign(this['session'].replica.cautions, { sketchesOwn: true })
+        real.call(this, message)
+      })]
+  },
   {
     name: 'names that expire soon are not compared',
     story: extended,

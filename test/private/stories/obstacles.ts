@@ -3,6 +3,8 @@
  */
 import { createBus, type Store } from '../../../index.js'
 import { hour, minute, second, type Host } from '../../rooms/world.js'
+import { plant } from '../../sim/plant.js'
+import { sketchesEverywhere } from '../../sim/sketches-everywhere.js'
 import type { Circle } from '../world/circle.js'
 import type { Tap } from '../world/taps.js'
 import type { Stories, Story } from './story.js'
@@ -66,6 +68,23 @@ export const obstacleStories = {
         pending.push(ann.rooms.pending().length)
       }
       return { codes: [...codes], settled, pending, obstacle: store.peers()[0]?.obstacle ?? null }
+    }
+  },
+
+  'keeps an early write unconfirmed when a reconnect stops after the sketch': {
+    right: { isConfirmed: false, pending: 1 },
+    async play(circle) {
+      const [ann, pub] = [await strict(circle, 'ann', hour), await circle.pub()]
+      await circle.call(ann, pub, { during: say(1) })
+      await circle.call(await strict(circle, 'bob'), pub)
+      await circle.call(ann, pub)
+      await circle.call(await strict(circle, 'cyd'), pub, { during: say(1) })
+      let isConfirmed = false
+      const during = (store: Store): unknown => isConfirmed = store.peers()[0]?.lag === 0
+      const down = (): Tap => (message) => (['v', 'proof', 'sums'].some((key) => key in message) ? [message] : [])
+      const undo = plant([sketchesEverywhere])
+      const { pending } = await circle.call(ann, pub, { down, during }).finally(undo)
+      return { isConfirmed, pending: pending.length }
     }
   },
 

@@ -6,8 +6,8 @@ import { readFileSync } from 'node:fs'
 import test from 'tape'
 import type { Have } from '../../../lib/protocol/wire/message.js'
 import { MessageReader } from '../../../lib/sim/checks/message-reader.js'
-import { partsEverywhere } from '../../sim/mutations/parts.js'
 import { plant } from '../../sim/plant.js'
+import { sketchesEverywhere } from '../../sim/sketches-everywhere.js'
 import { slow } from '../../support/slow.js'
 import {
   digestOf,
@@ -45,7 +45,7 @@ test("gets the page's test vector when the second implementation computes it", (
 })
 
 test("sends the have of the page's test vector when a store holds its items", (t) => {
-  t.teardown(plant([partsEverywhere]))
+  t.teardown(plant([sketchesEverywhere]))
   const { say } = sketchingStore({ 'α~1': [1, 2], 'β~2': [1, 2, 3, 5, 6, 9], '😀~3': [1, 3] })
   t.equal(JSON.stringify(say(offer)[1]), example.at(-1))
   t.end()
