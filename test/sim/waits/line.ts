@@ -118,7 +118,8 @@ export class End {
     this.gapMsMax = Math.max(this.gapMsMax, this.quietMs)
     this.heardMs = this.host.process.now()
     for (const message of [frame].flat() as { v?: number; h?: string; nonce?: string; proof?: unknown; leave?: boolean }[]) {
-      this.#hasLeft ||= message.leave === true
+      // A group's member ignores `leave`, because its pub may lie.
+      this.#hasLeft ||= message.leave === true && this.host.options.sort !== 'groups'
       if (message.v !== undefined) this.#claimed = message.h ?? null
       const isProven = message.v === undefined ? message.proof !== undefined : message.nonce === undefined
       if (this.#claimed === null || !isProven) continue
@@ -152,7 +153,10 @@ export class Line {
     const wireEndOf = ({ host: { name, process }, stream }: End) => ({ name, process, stream })
     // A group's boxes are several times as large as plain changes.
     const slowRate = from.options.sort === 'groups' ? 4 : 1
-    this.#wire = new Wire(clock, wireEndOf(this.ends[0]), wireEndOf(this.ends[1]), { latencyMs, bytesPerMs: isSlow ? slowRate : 1_000 })
+    this.#wire = new Wire(clock, wireEndOf(this.ends[0]), wireEndOf(this.ends[1]), {
+      latencyMs,
+      bytesPerMs: isSlow ? slowRate : 1_000
+    })
   }
 
   get isWorking(): boolean {

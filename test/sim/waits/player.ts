@@ -24,6 +24,8 @@ export abstract class Player {
     await this.begin()
     for (const { thenMs, ...action } of this.script.steps) {
       this.note(JSON.stringify(action))
+      // A call that has resolved already must be judged by the follows until now.
+      if (action.type === 'follow') await new Promise((resolve) => process.nextTick(resolve))
       if (action.type === 'restart') await this.restart(action)
       else this.act(action)
       if (thenMs !== undefined) await this.run(thenMs)
