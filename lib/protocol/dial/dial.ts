@@ -298,13 +298,8 @@ export class Dial<Connection = unknown> {
     this.pairs.get(host)?.resend()
   }
 
-  /** The host may be kept by name, or by an address at which it has never answered this node. */
   #memberLeft(host: string, uris: readonly string[]): void {
-    const { targets } = this.scheduler
-    for (const target of targets.all) {
-      const isHost = target.host === null ? !target.isSeeker && uris.some((uri) => target.uris.has(uri)) : target.host === host
-      if (isHost && !target.hasLeft) targets.markLeft(target)
-    }
+    this.scheduler.targets.markMemberLeft(host, uris)
     this.reportIfAway(host)
   }
 
@@ -363,9 +358,8 @@ export class Dial<Connection = unknown> {
       this.scheduler.targets.markLeft(target)
       target.postpone(now)
     }
-    // A visitor that does not listen cannot come back behind a name, and must not delay the search.
-    const isVisitor = link.uri === null && target === undefined && (link.message?.uris.length ?? 0) === 0
-    if (wasChosen && !isVisitor) this.scheduler.seekSoon(now)
+    // A visitor cannot come back behind a name, and must not delay the search.
+    if (wasChosen && (target !== undefined || !link.isFromVisitor)) this.scheduler.seekSoon(now)
     if (pair !== undefined) this.#review(pair, error, now)
   }
 
@@ -422,7 +416,7 @@ export class Dial<Connection = unknown> {
     // A host that listens has just dialled this node. It may be a host that this node failed to
     // dial, because it had not started yet. Its advertised addresses cannot be trusted to show
     // that, so all addresses that wait for a retry are dialled soon.
-    if (before == null && link.uri === null && (link.message?.uris.length ?? 0) > 0) this.scheduler.dialSoon(now)
+    if (before == null && link.uri === null && !link.isFromVisitor) this.scheduler.dialSoon(now)
   }
 
   #reportDisconnected(host: string, error: Error | null): void {

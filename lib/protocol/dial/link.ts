@@ -54,6 +54,11 @@ export class Link {
     return this.message?.keeps ?? null
   }
 
+  /** Whether the peer has dialled this link, and has told no address at which it listens. */
+  get isFromVisitor(): boolean {
+    return this.uri === null && (this.message?.uris.length ?? 0) === 0
+  }
+
   identify(peer: PeerIdentity): void {
     this.peer = peer
   }

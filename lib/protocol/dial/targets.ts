@@ -76,6 +76,14 @@ export class Targets {
     this.dial.request({ type: 'forget', hostOrUri: target.name })
   }
 
+  /** Like `markLeft`. A member may be kept by name, or by an address at which it has never answered. */
+  markMemberLeft(host: string, uris: readonly string[]): void {
+    for (const target of this.all) {
+      const isHost = target.host === null ? !target.isSeeker && uris.some((uri) => target.uris.has(uri)) : target.host === host
+      if (isHost && !target.hasLeft) this.markLeft(target)
+    }
+  }
+
   /** Keeps and expects a host again, if it had left. */
   markBack(target: Target | undefined): void {
     if (target?.hasLeft !== true) return
