@@ -20,7 +20,7 @@ const replace = replacerOf({
   'what an incomplete answer to a plain request leads to': method(AckRetry, (it) => it['checkPlainAnswer']),
   'when an overdue acknowledgement is asked for': method(AckRetry, (it) => it.look),
   'whether a claim is implied': getter(ImpliedClaim, (it) => it.isImplied),
-  "what a gap in the peer's vector leads to": method(ImpliedClaim, (it) => it.noteGap),
+  "what a gap in the peer's vector leads to": method(ImpliedClaim, (it) => it.acknowledged),
   'whether a request goes with the changes': method(Sender, (it) => it['frameOf'])
 })
 

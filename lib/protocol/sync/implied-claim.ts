@@ -8,6 +8,7 @@
  * peer's vector shows a gap or a refusal, or if an acknowledgement is overdue (ack-retry.ts).
  */
 import { eventKind } from '../kinds/event.js'
+import type { VectorEntry } from '../wire/parse.js'
 import { gaugeFeature } from './gauge.js'
 import type { Session } from './session.js'
 
@@ -25,18 +26,24 @@ export class ImpliedClaim {
     if (this.#unsentAtClaim !== this.#unsentMoves(log.moves) || this.#receivedAtClaim !== counts.changesIn) return false
     // Readers of events wait for claims, even behind a host that only relays the events.
     if (events !== null || log.names.groups.has(eventKind)) return false
-    return !ackSender.ackRequest.needsPing && !ackSender.ackRetry.isHindered
+    return !ackSender.ackRequest.needsPing
   }
 
   /** Call at each claim of everything, with `log.moves` of its vector. */
   claimed(moves: number): void {
-    this.#unsentAtClaim = needsEveryClaim(this.session) ? null : this.#unsentMoves(moves)
-    this.#receivedAtClaim = this.session.counts.changesIn
+    const { session } = this
+    this.#unsentAtClaim = needsEveryClaim(session) || this.#isHindered ? null : this.#unsentMoves(moves)
+    this.#receivedAtClaim = session.counts.changesIn
   }
 
-  /** Call when the peer's vector has a gap, which only a claim can close. */
-  noteGap(): void {
-    this.#unsentAtClaim = null
+  /** Call after each `have` of the peer. Only a claim can close a gap in its entries. */
+  acknowledged(entries: readonly VectorEntry[]): void {
+    if (this.#isHindered || entries.some(({ dots }) => dots.length > 0)) this.#unsentAtClaim = null
+  }
+
+  /** Whether a refusal or another obstacle would keep `AckRetry` from correcting a wrong guess. */
+  get #isHindered(): boolean {
+    return this.session.sender.ackSender.ackRetry.isHindered
   }
 
   /**
