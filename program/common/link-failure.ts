@@ -2,7 +2,7 @@
  * Explains why a link to another host failed, for the log and for `health`.
  */
 import { isGossipError } from '../../lib/base/errors.js'
-import { peerHasRooms, rowOf } from '../../lib/base/connection-failures.js'
+import { closedAtOnce, peerHasRooms, rowOf } from '../../lib/base/connection-failures.js'
 import { messageOf } from './exit-codes.js'
 
 /**
@@ -10,7 +10,7 @@ import { messageOf } from './exit-codes.js'
  * address if no host was met there. `kind` stays the same when a failure repeats.
  */
 export function reasonOf(whom: string, error: Error | null): { kind: string; why: string } | null {
-  if (error === null) {
+  if (error === null || rowOf(error) === closedAtOnce) {
     return whom.includes('://') ? { kind: 'unheard', why: 'whoever answers there closes the connection without a word' } : null
   }
   if (!isGossipError(error)) return { kind: error.message, why: error.message.replace(/\.$/, '') }
@@ -34,7 +34,8 @@ export function withHint(why: string, error: Error | null): string {
 }
 
 function hintOn(why: string, error: Error | null): string | null {
-  if (error === null) return 'it may be a host that listens at tls://, or a load balancer without hosts'
+  if (error === null || rowOf(error) === closedAtOnce)
+    return 'it may be a host that listens at tls://, or a load balancer without hosts'
   if (rowOf(error) === peerHasRooms) {
     return 'that address carries rooms, as a pub with --tickets does: only programs with createRooms can use it'
   }
