@@ -2,7 +2,7 @@
  * Tests `keepNode` on a stand-in for the browser's storage, against a pub on a real socket.
  */
 import { once } from 'node:events'
-import { createServer, type AddressInfo } from 'node:net'
+import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { setImmediate as turn } from 'node:timers/promises'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
@@ -137,8 +137,12 @@ test("keeps a follow graph and a friend's posts through takeovers, offline", asy
 })
 
 test('hands an unsent write to the next tab without a wait when the server does not answer', async (t) => {
-  const silent = createServer((socket) => t.teardown(() => void socket.destroy())).listen(0, '127.0.0.1')
-  t.teardown(() => void silent.close())
+  const sockets: Socket[] = []
+  const silent = createServer((socket) => sockets.push(socket.on('error', () => {}))).listen(0, '127.0.0.1')
+  t.teardown(() => {
+    silent.close()
+    for (const socket of sockets) socket.destroy()
+  })
   await once(silent, 'listening')
   const [site, connect] = [new Site(t), `ws://127.0.0.1:${(silent.address() as AddressInfo).port}`]
   const limits = { closeMs: 3_600_000, dialMs: 3_600_000, helloMs: 3_600_000 }
