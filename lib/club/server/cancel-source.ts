@@ -37,8 +37,8 @@ function isLateWrite(error: unknown): boolean {
   if (!(error instanceof Error)) return false
   if (error instanceof Cancelled || error.cause instanceof Cancelled) return true
   const { code, message, stack = '' } = error as NodeJS.ErrnoException
-  // `new Response(nodeStream)` drops the reason of a cancel, and aborts the stream by its iterator.
-  if (code === 'ABORT_ERR') return stack.includes('createAsyncIterator')
+  // `new Response(nodeStream)` drops the reason of a cancel, so Node makes up an error.
+  if (code === 'ABORT_ERR') return stack.includes('node:internal/streams/destroy')
   return code === 'ERR_INVALID_STATE' && /(Controller|Stream) is (already )?closed|Unable to enqueue/.test(message)
 }
 
