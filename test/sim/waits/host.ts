@@ -1,7 +1,7 @@
 /**
  * One process whose program pipes its own streams: a real store or flood, and what was done with it.
  */
-import { createFlood, createStore, type Store, type StoreOptions } from '../../../index.js'
+import { createFlood, createStore, type Store } from '../../../index.js'
 import type { Shelf } from '../../../lib/sim/journal.js'
 import { hour, type World } from '../../rooms/world.js'
 import { Process } from '../../rooms/world/process.js'
@@ -56,7 +56,7 @@ export class Host extends Writer {
       this.data = { write: (write) => void flood.append(textOf(write)), has: (write) => heard.has(textOf(write)) }
     } else {
       const own = { ...this.mode.options, ...!isSigned(sort) && { host: name }, journal: shelf?.open(this.process) }
-      const store = this.calls = createStore({ ...shared, ...own } as StoreOptions).on('clock', () => {})
+      const store = this.calls = createStore({ ...shared, ...own }).on('clock', () => {})
       if (hearsUndelivered) store.on('undelivered', onUndelivered)
       this.data = dataOf(store)
     }
