@@ -49,6 +49,10 @@ for (const [what, resolved] of Object.entries(addresses)) {
   }
 }
 
+test('syncs all replicas when round robin gives each the same partner eight times', async (t) => {
+  t.ok(await syncs(balanced({ connect: front }, 8), 30_000))
+})
+
 test('syncs all replicas while visitors keep leaving', slow, async (t) => {
   const fleet = balanced({ connect: front })
   const visitor = fleet.start('visitor', { listen: undefined })
@@ -112,7 +116,7 @@ test('keeps dialling the balancer when it has led to this node after the only ot
   t.deepEqual(fleet.unlinked('a'), [])
 })
 
-test('dials a single host three more times, and neither end notices', async (t) => {
+test('dials a single host eight more times, and neither end notices', async (t) => {
   const seen: string[] = []
   const fleet = new Fleet(1, { key: 'sixteen bytes or more', authorize: () => seen.push('authorize') > 0 })
   for (const node of [fleet.start('a'), fleet.start('b', { connect: uriOf(1) })]) {
@@ -122,12 +126,12 @@ test('dials a single host three more times, and neither end notices', async (t) 
   await fleet.run(500)
   const { length } = seen
   await fleet.run(100_000)
-  t.deepEqual([fleet.dials.length, seen.slice(length)], [4, []])
+  t.deepEqual([fleet.dials.length, seen.slice(length)], [9, []])
   fleet.start('c', { connect: uriOf(2) })
   await fleet.run(500)
   fleet.crash('c')
   await fleet.run(60_000)
-  t.equal(fleet.dials.filter(({ host }) => host === 'b').length, 4, 'and not again when it loses another host')
+  t.equal(fleet.dials.filter(({ host }) => host === 'b').length, 9, 'and not again when it loses another host')
 })
 
 test('finds a further replica when a balancer of WebSockets first leads to the same one twice', slow, async (t) => {

@@ -39,6 +39,12 @@ const seekMs = 1_000
  */
 const rechecksMax = 3
 
+/**
+ * The same for an address that may be this node's own balancer. Replicas that dial in a fixed order
+ * get the same partner from round robin each time. Only the later waits differ enough to mix them.
+ */
+const ownRechecksMax = 8
+
 /** A member that DNS does not list is dialled this often at each of its own addresses. */
 const unlistedRoundsMax = 2
 
@@ -328,15 +334,16 @@ export class DialScheduler {
 
   /** Returns the addresses that a seeker dials although their host is known, to detect a load balancer. */
   #toRecheck(seeker: Target, resolvedUris: readonly string[]): readonly string[] {
-    if (seeker.backoff.failures >= rechecksMax) return []
-    if (resolvedUris.length === 1) return resolvedUris
+    const { failures } = seeker.backoff
+    if (failures >= ownRechecksMax) return []
+    if (failures < rechecksMax && resolvedUris.length === 1) return resolvedUris
     const isListOfHosts = this.crowded.hasManyAddresses(seeker) || resolvedUris.some((uri) => this.dial.uris.includes(uri))
     return isListOfHosts ? [] : resolvedUris.filter((uri) => this.#resolved.mayBeOwnBalancer(uri))
   }
 
   /** Removes a seeker whose address has proved to be neither a DNS name nor a load balancer. */
   #removeIfDone(seeker: Target): void {
-    if (seeker.backoff.failures >= rechecksMax && this.#resolved.owner(seeker.name) !== undefined) this.#remove(seeker)
+    if (seeker.backoff.failures >= ownRechecksMax && this.#resolved.owner(seeker.name) !== undefined) this.#remove(seeker)
   }
 
   /** Whether a member that DNS does not list should still be dialled at its own addresses. */
