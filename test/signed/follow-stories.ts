@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto'
 import type { Frame, Source } from '../../index.js'
 import { identityOf } from '../../lib/entries/signed.js'
 import { Clock } from '../support/clock.js'
-import { ann, bob, carl, eve, hostOf, link, meet, type Host, type Person } from './hosts.js'
+import { ann, bob, carl, eve, give, Hand, hostOf, link, meet, seal, type Host, type Person, type Sealed } from './hosts.js'
 
 /** People who can be followed, but have no keys. */
 export function crowdOf(size: number): Person[] {
@@ -122,6 +122,31 @@ export const followStories = {
   'is not coherent until the changes have arrived when it follows an identity'(): void {
     const clock = new Clock()
     readAfterFollow(clock, hostOf(clock, bob, { follow: [], slowMs: 10 }), hostOf(clock, carl))
+  },
+  'gets a dropped post back when a claim was under way during a block, and the link is then cut'(): void {
+    for (const delayMs of [null, 10]) {
+      const [clock, id] = [new Clock(), `${ann.id}/a~1`]
+      const [phone, pub] = [hostOf(clock, bob), hostOf(clock, carl)]
+      const postOf = (seq: number): Sealed => seal(ann, id, 'counter', [{ seq, name: `post/${seq}`, body: 1 }])
+      give(clock, pub, [postOf(1), postOf(2)])
+      const relay = new Hand(clock, phone, carl).send(postOf(1)).claim({ [id]: 1 })
+      phone.me.block(ann.id)
+      if (delayMs !== null) clock.run(delayMs)
+      phone.me.follow(ann.id)
+      relay.send(postOf(2)).claim({ [id]: 2 }).stop()
+      meet(clock, phone, pub)
+      equal(phone.names().length, 2)
+    }
+  },
+  'acknowledges superseded changes when it has blocked and followed their identity'(): void {
+    const clock = new Clock()
+    const [hers, his] = [count(count(hostOf(clock, ann), 1), 1), hostOf(clock, bob)]
+    link(hers, his)
+    clock.run(500)
+    his.me.block(ann.id)
+    his.me.follow(ann.id)
+    clock.run(500)
+    deepEqual([his.counter('n').value, his.coherent, hers.peers()[0]?.lag], [2, true, 0])
   },
   'asks again for every author when more were refused than it can list'(): void {
     const clock = new Clock()

@@ -48,6 +48,11 @@ export class CaughtUpAfterSilence {
     return !this.isOpen
   }
 
+  /** Whether a claim that arrives now may have been made before the peer got the request. */
+  isClaimOld(isFull: boolean): boolean {
+    return this.isOpen && !(isFull && this.isAsked())
+  }
+
   /** Whether the peer has received the request. */
   private isAsked(): boolean {
     return this.#heartbeat.echoedTo >= this.#askedAt
