@@ -14,7 +14,7 @@ import { doubleline } from '../../lib/protocol/wire/codec.js'
 import { renewed } from '../../scripts/page.js'
 import { until } from '../support/nodes.js'
 import { flood, frame } from '../sim/cost.js'
-import { crowd } from '../sim/parts-stories.js'
+import { crowd } from '../sim/sketch-stories.js'
 import { Clock } from '../support/clock.js'
 import { pageOf, readme, root } from './pages.js'
 

@@ -7,7 +7,7 @@ import type * as Signing from '../../lib/entries/signed.js'
 import { bob, carl, hostOf, meet, net, type Host, type Person } from '../signed/hosts.js'
 import { Line } from '../signed/line.js'
 import { circle, giveLives } from '../signed/summary-stories.js'
-import { crowd } from '../sim/parts-stories.js'
+import { crowd } from '../sim/sketch-stories.js'
 import { Clock } from '../support/clock.js'
 import { forEachRelease, isAtLeast } from '../support/released.js'
 

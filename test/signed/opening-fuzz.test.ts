@@ -6,7 +6,7 @@
  */
 import test from 'tape'
 import type { Frame, Store } from '../../index.js'
-import { crowd } from '../sim/parts-stories.js'
+import { crowd } from '../sim/sketch-stories.js'
 import { Clock } from '../support/clock.js'
 import { Dice } from '../support/mutate.js'
 import { seed } from '../support/seed.js'

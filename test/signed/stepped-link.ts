@@ -1,8 +1,10 @@
 /**
  * Connects two stores, and moves a frame only when the test says so.
  */
-import type { Frame, Store, Stream } from '../../index.js'
+import type { Frame, Store } from '../../index.js'
 import { FakePeer } from '../support/stores.js'
+
+type Stream = ReturnType<Store['createStream']>
 
 /** One direction of a link. */
 class Lane {

@@ -6,7 +6,7 @@ import { limits } from '../../../lib/base/limits.js'
 import { parse } from '../../../lib/protocol/wire/parse.js'
 import { framesOf } from '../../signed/golden-sessions.js'
 import type { Message } from '../../sim/link.js'
-import { crowdedPair, keysIn, pairWithNews } from '../../sim/parts-stories.js'
+import { crowdedPair, keysIn, pairWithNews } from '../../sim/sketch-stories.js'
 
 function messagesOf(session: string, host: string): Message[] {
   return framesOf(session).flatMap(({ from, frame }) => (from === host ? [frame as Message].flat() : []))

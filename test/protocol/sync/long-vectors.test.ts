@@ -4,7 +4,7 @@
 import test from 'tape'
 import { hashesOf, peel, symbolsOf } from '../../../lib/protocol/sync/sketch-symbols.js'
 import type { Message } from '../../sim/link.js'
-import { crowdedPair, crowdFrames, keysIn } from '../../sim/parts-stories.js'
+import { crowdedPair, crowdFrames, keysIn } from '../../sim/sketch-stories.js'
 import { hello, made, World } from '../../sim/world.js'
 import { slow } from '../../support/slow.js'
 

@@ -4,13 +4,13 @@
 import test from 'tape'
 import { createStore as createPageStore } from '../../../lib/entries/browser.js'
 import { Club } from '../../private/groups.js'
-import { crowd, crowdedPair, crowdFrames, keysIn, partsStories } from '../../sim/parts-stories.js'
+import { crowd, crowdedPair, crowdFrames, keysIn, sketchStories } from '../../sim/sketch-stories.js'
 import { hello, made, World } from '../../sim/world.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
 import { FakePeer, join, storeAt } from '../../support/stores.js'
 
-for (const [name, story] of Object.entries(partsStories)) {
+for (const [name, story] of Object.entries(sketchStories)) {
   test(name, (t) => {
     t.doesNotThrow(() => story())
     t.end()

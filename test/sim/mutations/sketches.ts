@@ -6,11 +6,11 @@ import { replaySummaries } from '../../signed/golden-sessions.js'
 import { keptFollowStories } from '../../signed/kept-follow-stories.js'
 import { summaryStories } from '../../signed/summary-stories.js'
 import type { Mutation } from '../mutations.js'
-import { partsStories } from '../parts-stories.js'
+import { sketchStories } from '../sketch-stories.js'
 import { replace, type Patch } from '../plant.js'
 import { sketchesEverywhere } from '../sketches-everywhere.js'
 
-const stories = { ...partsStories, ...summaryStories, ...keptFollowStories, replaySummaries }
+const stories = { ...sketchStories, ...summaryStories, ...keptFollowStories, replaySummaries }
 
 function story(name: keyof typeof stories): () => boolean {
   return () => {

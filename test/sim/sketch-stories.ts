@@ -53,7 +53,7 @@ export function keysIn(messages: readonly Message[]): string[] {
   return messages.flatMap(({ a = {} }) => Object.keys(a as object))
 }
 
-export const partsStories = {
+export const sketchStories = {
   'sends only the new changes and their entries when a few writers have written'(): void {
     const { world, a, b } = crowdedPair()
     world.visit(a, hello('visitor'), made([1, 'writer-7~1'], [2], ['y']))
