@@ -14,7 +14,7 @@ export class FollowSnapshot {
     this.text = keys.sort().join('')
   }
 
-  /** Both ends get this order, so an answer (follow-answer.ts) can refer to a list that was not sent. */
+  /** Both ends get this order, so an answer (follow-messages.ts) can refer to a list that was not sent. */
   keys(): string[] {
     const keys: string[] = []
     for (let at = 0; at < this.text.length; at += keyDigits) keys.push(this.text.slice(at, at + keyDigits))

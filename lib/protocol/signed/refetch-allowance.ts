@@ -18,7 +18,7 @@ type Credit = { copies: number; left: number }
 const copiesMax = 32
 
 export class RefetchAllowance {
-  /** By the key of each identity (follows.ts), with the latest follow last. */
+  /** By the key of each identity (follow-exchange.ts), with the latest follow last. */
   readonly #credits = new Map<string, Credit>()
   /** What the peer's own follows have excused since `from`, which is at most `askMs` ago. */
   #byPeer = { from: -Infinity, excused: 0 }

@@ -1,7 +1,7 @@
 /**
  * Plants bugs in the follow graph, against the invariants of lib/signed/graph-signing.ts.
  */
-import { FollowExchange } from '../../../lib/protocol/signed/follows.js'
+import { FollowExchange } from '../../../lib/protocol/signed/follow-exchange.js'
 import { RefetchAllowance } from '../../../lib/protocol/signed/refetch-allowance.js'
 import { SignedSession } from '../../../lib/protocol/signed/signed-session.js'
 import { Backlog } from '../../../lib/protocol/sync/backlog.js'
