@@ -39,7 +39,7 @@ export type AnyEvents = Record<string, Json[]>
 export type AnyListener<Self> = (this: Self, event: string, ...args: Json[]) => void
 
 /** An event emitter across hosts. Create it with `createBus`. */
-export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
+export class Bus<E extends EventMap<E> = AnyEvents> extends Shown implements Pick<Core, 'coherent' | 'doubts' | 'peers'> {
   /** This host's name. */
   readonly host: string
   /**
@@ -164,26 +164,14 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown {
     return this.core.settled(options)
   }
 
-  /**
-   * Whether this host is connected to, and in sync with, all the hosts that it expects (see the
-   * option `expect`). If it is false, your data may be out of date, and `doubts()` says why. It is
-   * always true if no host is expected.
-   */
   get coherent(): boolean {
     return this.core.coherent
   }
 
-  /**
-   * Says why `coherent` is false: lists each expected host that is away or not in sync, with the
-   * reason. The list is empty while `coherent` is true.
-   */
   doubts(): Doubt[] {
     return this.core.doubts()
   }
 
-  /**
-   * Lists the connected peers with their state and traffic, and the expected hosts that are away.
-   */
   peers(): PeerView[] {
     return this.core.peers()
   }
