@@ -9,6 +9,7 @@
  * An identity's *list* is its friends without its blocks. Elements that are no identities mean nothing.
  * They are two sets because in one register, an unfollow on another device would undo a block.
  */
+import { countBefore } from '../base/binary-search.js'
 import type { Work } from '../base/slices.js'
 import { clearPart, partOf, type SetKind } from '../protocol/kinds/set.js'
 import { momentOf } from '../protocol/log/expire-time.js'
@@ -91,15 +92,7 @@ export class FollowLists {
   /** The index at which a list has an identity, or would have it. */
   #placeOf(identity: Identity, list: readonly Identity[]): number {
     const { own } = this
-    let [low, high] = [0, list.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      const other = list[middle] as Identity
-      const isEarlier = other > own === identity > own ? other < identity : other > own
-      if (isEarlier) low = middle + 1
-      else high = middle
-    }
-    return low
+    return countBefore(list, (other) => (other > own === identity > own ? other < identity : other > own))
   }
 
   #has(text: string, identity: Identity): boolean {

@@ -7,6 +7,7 @@
  * missing.
  */
 import type { Disk, DiskFile, DiskReader } from '../journal/file/disk.js'
+import { inMemory } from '../journal/file/records.js'
 import type { Chance } from './chance.js'
 
 const blockBytes = 512
@@ -52,16 +53,7 @@ export class FaultyDisk implements Disk {
 
   reader(name: string): DiskReader | null {
     const bytes = this.read(name)
-    if (bytes === null) return null
-    return {
-      size: bytes.length,
-      read: (into, at) => {
-        const some = bytes.subarray(at, at + into.length)
-        into.set(some)
-        return some.length
-      },
-      close: () => {}
-    }
+    return bytes && { ...inMemory(bytes), close: () => {} }
   }
 
   /** Sets a file's content directly, without faults. With `copied`, the file gets a new inode. */

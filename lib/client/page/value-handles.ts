@@ -2,6 +2,7 @@
  * Implements the handles of a client. A handle shows the server's last value, with the client's
  * unanswered writes on top.
  */
+import { countBefore } from '../../base/binary-search.js'
 import { misuse, shownWrong, wrongOption, type GossipError } from '../../base/errors.js'
 import { isObject, textOf, type Json } from '../../base/json.js'
 import { Shown } from '../../base/inspectable.js'
@@ -208,14 +209,9 @@ export class Value<T> extends Shown {
   /** Updates only the row of a write, so that a long list is not sorted for each one. */
   private mergeOne({ kind, name }: Write): void {
     const { merged } = this
-    let [low, high] = [0, merged.length]
-    while (low < high) {
-      const middle = (low + high) >> 1
-      if ((merged[middle] as Row)[0] < name) low = middle + 1
-      else high = middle
-    }
+    const at = countBefore(merged, ([other]) => other < name)
     const row = this.context.pending.apply(kind, name, this.rows.get(name))
-    merged.splice(low, merged[low]?.[0] === name ? 1 : 0, ...[row].filter(hasValue))
+    merged.splice(at, merged[at]?.[0] === name ? 1 : 0, ...[row].filter(hasValue))
   }
 }
 
