@@ -64,7 +64,7 @@ class History {
   async play(): Promise<void> {
     // `WorldTime` waits for promises only if it is called from one.
     await Promise.resolve()
-    const [time, chance, hosts] = [this.#time, this.#chance, this.#hosts]
+    const [chance, hosts] = [this.#chance, this.#hosts]
     for (let count = chance.pick([2, 2, 3, 5]); count > 0; count -= 1) this.#addHost()
     if (hosts.length > 2 && chance.odds(0.5)) this.#lines.push({ ends: chance.shuffled(hosts).slice(0, 2) as [Host, Host] })
     await this.#run(pingMs + second)
