@@ -51,13 +51,13 @@ const [mode] = process.argv.slice(2)
 if (mode !== undefined && mode !== '--check') throw new Error(`there is no option ${mode}; there is --check.`)
 
 for (const [file, line] of [
-  ['docs/reference/bundle-size.md', /^\| (`(?:create|keep).*`) \| (\d+) \| (.*) \|$/gm],
-  ['README.md', /^\| what a page loads with (`create\w+`), gzipped \| (\d+) kB \|$/gm]
+  ['docs/reference/bundle-size.md', /^\| (?<imported>`(?:create|keep).*`) \| (?<kB>\d+) \| (?<entry>.*) \|$/gm],
+  ['README.md', /^\| what a page loads with (?<imported>`create\w+`)(?: from (?<entry>`.*`))?, gzipped \| (?<kB>\d+) kB \|$/gm]
 ]) {
   let text = readFileSync(root + file, 'utf8')
   const lines = [...text.matchAll(line)]
   if (lines.length === 0) throw new Error(`${file} has no line with the size of a page.`)
-  for (const [whole, imported, kB, entry] of lines) {
+  for (const { 0: whole, groups: { imported, kB, entry } } of lines) {
     const bytes = await sizeOf(entry === '`pull-gossip`' ? [mainStore] : imported.replaceAll('`', '').split(', '))
     console.log(`${file}: ${imported}: ${kB} kB, measured ${bytes} bytes`)
     text = text.replace(whole, whole.replace(/\d+(?=\D*$)/, Math.round(bytes / 1_000)))
