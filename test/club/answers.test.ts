@@ -44,6 +44,24 @@ test("ends the process at an app's own uncaught error when callers have left bef
   t.deepEqual([status, /^Error: a bug of the app/m.test(stderr)], [1, true])
 })
 
+test('has cancelled an open stream when the pub has closed', async (t) => {
+  let isCancelled = false
+  const source = new ReadableStream({
+    start: (stream) => stream.enqueue(new Uint8Array(1)),
+    cancel: () => void (isCancelled = true)
+  })
+  const pub = await startPub({
+    net: 'club',
+    port: 0,
+    folder: scratchFolder(),
+    publicRoutes: { 'GET /a': () => new Response(source) }
+  })
+  const response = await fetch(new URL('/a', pub.invitationLink()))
+  response.text().catch(() => {})
+  await pub.close()
+  t.ok(isCancelled)
+})
+
 test('answers 500, and logs the cause, when the file of a route is missing', async (t) => {
   const warnings = warningsOf(t)
   const open = (): Readable => createReadStream(join(scratchFolder(), 'missing'))

@@ -5,7 +5,7 @@
  * nobody can catch it. Even Node's own adapters for files and generators do that. But only a
  * cancel stops an endless source, and nothing tells an endless source from a slow one. So:
  *
- * 1. The stream first stays unread for a pause, in which most sources end or become idle.
+ * 1. `StreamedBody` first leaves the stream unread, so that most sources end or become idle.
  * 2. From the first cancel on, an uncaught error of a write to a closed stream is only a warning.
  *    Every other uncaught error ends the process as usual.
  */
@@ -18,14 +18,10 @@ class Cancelled extends Error {
 /** Visitors can cause these errors at will, so each place in the code is reported once. */
 const reportedPlaces = new Set<string>()
 
-/** Cancels a stream after `pauseMs`, which ends a pending read too. Begin no further read. */
-export function cancelSource(reader: ReadableStreamDefaultReader<Uint8Array>, pauseMs: number): void {
-  const timer = setTimeout(() => {
-    process.off('uncaughtExceptionMonitor', surviveLateWrite).on('uncaughtExceptionMonitor', surviveLateWrite)
-    reader.cancel(new Cancelled('Nobody reads this answer any more.')).catch(report)
-  }, pauseMs).unref()
-  const onEnd = (): void => clearTimeout(timer)
-  reader.closed.then(onEnd, onEnd)
+/** Cancels a stream, which ends a pending read too. */
+export function cancelSource(reader: ReadableStreamDefaultReader<Uint8Array>): void {
+  process.off('uncaughtExceptionMonitor', surviveLateWrite).on('uncaughtExceptionMonitor', surviveLateWrite)
+  reader.cancel(new Cancelled('Nobody reads this answer any more.')).catch(report)
 }
 
 /** Node calls a monitor just before it looks for listeners, so this handles only the one error. */

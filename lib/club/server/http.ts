@@ -32,9 +32,10 @@ const safeHeaders = { 'cache-control': 'no-store', 'x-content-type-options': 'no
 export async function listen(port: number | string, address: string): Promise<Listening> {
   let serve: Listening['serve'] = () => {}
   const served = new Promise<PublicRoutes>((resolve) => serve = resolve)
+  const bodies = new Set<StreamedBody>()
   // Node's own limit of five minutes would cut a large photo on a slow line.
   const server = createServer({ requestTimeout: answerMsMax(photoBytesMax) }, (request, response) => {
-    served.then((routes) => answer(routes, request, response)).catch(refusalOf)
+    served.then((routes) => answer(routes, request, response, bodies)).catch(refusalOf)
       .then((answered) => send(answered, response))
       .catch((error: unknown) => {
         // A route's stream has failed, or its `Refusal` has a status that HTTP does not have.
@@ -48,6 +49,7 @@ export async function listen(port: number | string, address: string): Promise<Li
   function stop(): void {
     server.close()
     server.closeAllConnections()
+    for (const body of bodies) body.cancel()
   }
   return { server, url: new URL(`http://${host}:${(server.address() as AddressInfo).port}`).origin, serve, stop }
 }
@@ -57,7 +59,12 @@ export function addressOf({ url = '' }: IncomingMessage): { path: string; query:
   return { path, query: new URLSearchParams(url.slice(path.length)) }
 }
 
-async function answer(routes: PublicRoutes, request: IncomingMessage, outgoing: ServerResponse): Promise<Answer> {
+async function answer(
+  routes: PublicRoutes,
+  request: IncomingMessage,
+  outgoing: ServerResponse,
+  bodies: Set<StreamedBody>
+): Promise<Answer> {
   const { path, query } = addressOf(request)
   const route = routes[`${request.method === 'HEAD' ? 'GET' : request.method} ${path}`]
   if (route === undefined) throw new Refusal(404, 'There is nothing at this address.', 'not-found')
@@ -68,6 +75,8 @@ async function answer(routes: PublicRoutes, request: IncomingMessage, outgoing: 
   if (!(result instanceof Response)) return { status: 200, headers, body: await response.text() }
   if (response.body === null) return { status: response.status, headers, body: '' }
   const body = new StreamedBody(response.body, response.headers.get('content-type') ?? '', outgoing)
+  bodies.add(body)
+  void body.ended.then(() => bodies.delete(body))
   await body.begin()
   return { status: response.status, headers, body }
 }

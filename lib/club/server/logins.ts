@@ -52,7 +52,7 @@ export class Logins {
     const pull = async (stream: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
       const { done, value } = await reader.read()
       if (done) return stream.close()
-      if (!this.members.has(member)) cancelSource(reader, 0)
+      if (!this.members.has(member)) cancelSource(reader)
       this.members.check(member)
       stream.enqueue(value)
     }

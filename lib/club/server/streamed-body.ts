@@ -31,6 +31,17 @@ export class StreamedBody {
     stopIfLeft()
   }
 
+  /** Resolves when the source has ended, failed or been cancelled. */
+  get ended(): Promise<void> {
+    return this.#reader.closed.catch(() => {})
+  }
+
+  /** Cancels the source without a pause, because the pub is closing. */
+  cancel(): void {
+    this.#stop()
+    cancelSource(this.#reader)
+  }
+
   /** Waits briefly for the first bytes. Rejects if the source fails first, as a missing file does. */
   async begin(): Promise<void> {
     let timer: ReturnType<typeof setTimeout> | undefined
@@ -64,6 +75,7 @@ export class StreamedBody {
     if (this.#isStopped) return
     this.#isStopped = true
     this.#onStop()
-    cancelSource(this.#reader, this.#graceMs)
+    const timer = setTimeout(() => cancelSource(this.#reader), this.#graceMs)
+    void this.ended.then(() => clearTimeout(timer))
   }
 }
