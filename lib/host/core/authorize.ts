@@ -72,16 +72,21 @@ export function authorityOf(authorize: Authorize, emitError: (error: unknown) =>
     const guarded = <What, Right>(one: Right | ((what: What) => boolean)): Right | ((what: What) => boolean) =>
       typeof one === 'function' ? (what) => ask(() => (one as (what: What) => boolean).call(given, what) === true) : one
     const { read, write, relay, packets, server, sets, expire, delete: deletion }: Rights = given === true ? {} : given
-    return new Permit(host, {
-      read: guarded(read),
-      write: guarded(write),
-      relay: guarded(relay),
-      packets: guarded(packets),
-      server: server ?? !isPublic,
-      sets: guarded(sets),
-      expire: guarded(expire),
-      delete: guarded(deletion)
-    }, server === undefined ? onServerName : undefined)
+    return new Permit(
+      host,
+      {
+        read: guarded(read),
+        write: guarded(write),
+        relay: guarded(relay),
+        packets: guarded(packets),
+        server: server ?? !isPublic,
+        sets: guarded(sets),
+        expire: guarded(expire),
+        delete: guarded(deletion)
+      },
+      server === undefined ? onServerName : undefined,
+      typeof read === 'function' ? read.bind(given) : read
+    )
   }
 }
 

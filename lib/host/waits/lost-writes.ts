@@ -14,6 +14,8 @@ import { isServerMissing } from '../../base/failure-warnings.js'
 import { LazyMap } from '../../base/lazy.js'
 import { realTime } from '../../base/time.js'
 import { warn } from '../../base/warn.js'
+import type { Permit } from '../../protocol/sync/access.js'
+import type { Change } from '../../protocol/log/change.js'
 import { isLasting } from '../../protocol/log/transient.js'
 import { lastWrites, type Counts } from '../../protocol/sync/holding.js'
 import type { Peer } from '../../protocol/sync/peer.js'
@@ -22,11 +24,14 @@ import type { Core } from '../core/core.js'
 import { hasWrites, type CloseOutcome } from './graceful-close.js'
 import { lossAtClose, lossAtExit, unknownPeer, type Loss } from './loss-warnings.js'
 
-/** Peers come and go without end, and a filter may have to read the whole log. */
+/** Peers come and go without end. */
 const rememberedMax = 100
 
+/** Each absent peer's filter may have to read the whole log, which would block a close for minutes. */
+const filterCallsMax = 1_000_000
+
 /** Which writes an ended stream was to send. With a filter, `peer` shows which have arrived. */
-type Sent = 'all' | 'none' | { canRead: Counts; peer: Peer }
+type Sent = 'all' | 'none' | { permit: Permit; peer: Peer }
 
 /** A peer's host name, or else its stream's `id`. */
 type Recipient = readonly [name: string, sent: Sent]
@@ -41,6 +46,9 @@ export class LostWrites {
   readonly #unreached = new LazyMap<string, Sent>()
   /** The last peer of a stream without an `id`. It counts once the program has called `ready`. */
   #lastPeer: Recipient | null = null
+  /** Whether a listener has heard at the exit of all writes so far. It may close or dial then. */
+  #isTold = false
+  #filterCallsLeft = 0
   #cancelWarning: (() => void) | null = null
 
   constructor(private readonly core: Core) {}
@@ -74,7 +82,13 @@ export class LostWrites {
   /** A failed redial replaces no entry, and neither does the receiving one of two one-way streams. */
   #noteSent(host: string, sent: Sent, canReplace: boolean): void {
     if (this.core.replica.sessions.with(host).some(({ canConfirm }) => canConfirm)) return
-    if ((canReplace && sent !== 'none') || (this.#sent.get(host) ?? 'none') === 'none') remember(this.#sent, host, sent)
+    if ((canReplace && sent !== 'none') || (this.#sent.get(host) ?? 'none') === 'none') this.#sent.set(host, sent)
+  }
+
+  /** Call when a host, or with null any, may have become absent or unexpected. */
+  review(host: string | null): void {
+    if (host !== null && !this.core.expects(host) && !this.core.isClosed) this.#sent.delete(host)
+    this.reviewExit()
   }
 
   /** Call when the program says that it no longer waits for a host. */
@@ -95,7 +109,7 @@ export class LostWrites {
       const peers = this.#undelivered(missing, isKept)
       const [first] = peers
       core.ackWaiter?.close(missing.length + peers.length === 0)
-      if (first === undefined || this.#emit(peers) || isKept) return onTold()
+      if (first === undefined || this.#isTold || this.#emit(peers) || isKept) return onTold()
       const text = lossAtClose(this.#lossOf(peers, failureOf(first)), causeOf(first))
       const tell = (): void => {
         // A program that closes both ends in one turn expects neither to take more writes.
@@ -112,6 +126,7 @@ export class LostWrites {
 
   /** Call after each change. */
   changed(): void {
+    this.#isTold = false
     if (this.#cancelWarning === null) this.reviewExit()
   }
 
@@ -128,7 +143,7 @@ export class LostWrites {
   /** An open stream keeps the process alive, and a host in virtual time has no process. */
   #canLoseAtExit(): boolean {
     const { core, core: { replica: { sessions } } } = this
-    if (sessions.size > 0 || core.isClosed || core.time !== realTime) return false
+    if (sessions.size > 0 || this.#isTold || core.isClosed || core.time !== realTime) return false
     return (sessions.absent.size + this.#unreached.size > 0 || this.#readyPeer !== null) && !this.#isKept([sessions.bestGone])
   }
 
@@ -145,6 +160,7 @@ export class LostWrites {
    * peers may be the same ones under other names, so they are named only if a loss would be silent.
    */
   #undelivered(missing: readonly string[], isKept: boolean): string[] {
+    this.#filterCallsLeft = filterCallsMax
     const hosts = missing.filter((host) => this.#isOwed(this.#sent.get(host) ?? 'all'))
     if (hosts.length > 0 || isKept) return hosts
     return this.meantFor().filter(([, sent]) => this.#isOwed(sent)).map(([name]) => name)
@@ -159,8 +175,14 @@ export class LostWrites {
     return this.core.readiness === null ? null : this.#lastPeer
   }
 
+  /** This runs when a peer leaves, so it does not visit all peers. */
   #firstUnfiltered(): string | undefined {
-    for (const host of this.core.replica.sessions.absent.keys()) if ((this.#sent.get(host) ?? 'all') === 'all') return host
+    let visited = 0
+    for (const host of this.core.replica.sessions.absent.keys()) {
+      if ((this.#sent.get(host) ?? 'all') === 'all') return host
+      visited += 1
+      if (visited === rememberedMax) break
+    }
     return this.meantFor().find(([, sent]) => sent === 'all')?.[0]
   }
 
@@ -168,8 +190,13 @@ export class LostWrites {
   #isOwed(sent: Sent): boolean {
     if (typeof sent === 'string') return sent === 'all'
     const { log, own } = this.core.replica
-    const writes = lastWrites(log.livesOf(own.host), (change) => isLasting(change) && sent.canRead(change))
+    const writes = lastWrites(log.livesOf(own.host), (change) => isLasting(change) && this.#canPass(sent.permit, change))
     return [...writes].some(([author, seq]) => !sent.peer.covers(author, seq))
+  }
+
+  #canPass(permit: Permit, change: Change): boolean {
+    this.#filterCallsLeft -= 1
+    return this.#filterCallsLeft < 0 || permit.mightRead(change)
   }
 
   /** Rule 3: whether the journal or one of these peers has the writes that matter. */
@@ -181,6 +208,7 @@ export class LostWrites {
   /** Emits the event, and returns whether it had a listener. A `once` is gone afterwards. */
   #emit(peers: readonly string[]): boolean {
     const isHeard = this.core.isHeard('undelivered')
+    this.#isTold = isHeard
     this.core.notify('undelivered', [...peers])
     return isHeard
   }
@@ -199,7 +227,7 @@ function isRefusedDial(error: Error | null): boolean {
 
 function sentBy({ peer, permit, withholds, options }: Session): Sent {
   if (!options.send) return 'none'
-  return withholds && peer !== null && permit !== null ? { canRead: (change) => permit.canRead(change), peer } : 'all'
+  return withholds && peer !== null && permit !== null ? { permit, peer } : 'all'
 }
 
 function remember(byName: LazyMap<string, Sent>, name: string, sent: Sent): void {

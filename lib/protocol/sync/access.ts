@@ -146,7 +146,9 @@ export class Permit {
     readonly host: string,
     /** The rights that only clients need are checked in `client/server/client-writes.ts`. */
     readonly rights: Rights,
-    private readonly onServerName?: () => void
+    private readonly onServerName?: () => void,
+    /** The user's own `read`. Unlike the one in `rights`, it may throw, and reports no error. */
+    private readonly unguardedRead = rights.read
   ) {
     this.partial = (rights.read ?? true) !== true
     this.isServer = rights.server ?? true
@@ -161,6 +163,17 @@ export class Permit {
   /** Whether the peer may read a change. */
   canRead({ name: { kind, text } }: Change): boolean {
     return this.allows('read', unmarked(kind), text)
+  }
+
+  /** Like `canRead`, after the session. True if the filter throws, as it may once its peer has gone. */
+  mightRead({ name: { kind, text } }: Change): boolean {
+    const { unguardedRead: read = true } = this
+    if (!this.isServer && isServerName(text)) return false
+    try {
+      return typeof read === 'function' ? read({ kind: unmarked(kind), name: text }) : read
+    } catch {
+      return true
+    }
   }
 
   /** Whether the peer may write a change of that author to that name. */

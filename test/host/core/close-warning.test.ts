@@ -9,6 +9,7 @@ import { openLevel } from '../../../lib/entries/level.js'
 import { Process } from '../../rooms/world/process.js'
 import { Wire } from '../../rooms/world/wire.js'
 import { Clock } from '../../support/clock.js'
+import { slow } from '../../support/slow.js'
 import { FakePeer, join, storeAt } from '../../support/stores.js'
 import { warningsIn } from '../../support/warnings.js'
 
@@ -289,6 +290,43 @@ test('remembers only the last 100 ids that were never answered', async (t) => {
     store.counter('calls').increment()
     await close(clock, store)
     t.deepEqual([hosts.length, hosts.at(-1)], [100, `id-${count}`])
+  }
+})
+
+test('names none of many absent peers when the write was kept from each', async (t) => {
+  for (const send of [false, true]) {
+    const [clock, warnings] = [new Clock(), warningsIn(t)]
+    const store = storeAt(clock, 'server', { authorize: () => ({ read: ({ name }) => name === 'shared' }) })
+    for (let i = 0; i < 101; i += 1) new FakePeer(store.createStream(`id-${i}`, { send })).hello(`sensor-${i}`).stop()
+    store.counter('private').increment()
+    await close(clock, store)
+    t.deepEqual(warnings, [])
+  }
+})
+
+test('closes, and warns, when the filter of a peer that has gone throws', async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const read = (): boolean => {
+    throw new Error('the user has logged out')
+  }
+  const store = storeAt(clock, 'server', { authorize: () => ({ read }) })
+  new FakePeer(store.createStream('ann')).hello('ann').stop()
+  store.counter('calls').increment()
+  await close(clock, store)
+  await store.close()
+  t.match(warnings.join(), /"ann".*may be lost/)
+})
+
+test('calls the filters of absent peers at most a million times when it closes', slow, async (t) => {
+  for (const count of [100, 101]) {
+    const [clock, hosts] = [new Clock(), [] as string[]]
+    let calls = 0
+    const store = storeAt(clock, 'server', { authorize: () => ({ read: () => (calls += 1) < 0 }) })
+    store.on('undelivered', (missing) => hosts.push(...missing))
+    for (let i = 0; i < count; i += 1) new FakePeer(store.createStream(`id-${i}`)).hello(`user-${i}`).stop()
+    for (let i = 0; i < 10_000; i += 1) store.counter(`private-${i}`).increment()
+    await close(clock, store)
+    t.deepEqual([calls, hosts.length], [1e6, count - 100])
   }
 })
 

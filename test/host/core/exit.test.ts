@@ -90,6 +90,18 @@ test('follows the rule of close at the exit, for filters, a late ready and a for
   t.end()
 })
 
+test('emits undelivered once when the program closes or redials in vain at the exit', slow, (t) => {
+  const { stderr } = run(`
+    const other = globalThis.kept = createStore({ host: 'other', expect: ['hub'] })
+    other.counter('calls').increment()
+    job.expect('server')
+    for (const store of [job, other]) store.on('undelivered', (hosts) => console.error(hosts.join()))
+    process.once('beforeExit', () => job.close())
+    other.once('undelivered', () => setImmediate(() => new FakePeer(other.createStream('hub')).stop()))`)
+  t.deepEqual(stderr.trim().split('\n').sort(), ['hub', 'server'])
+  t.end()
+})
+
 test('frees a dropped store with pending waits, and still warns of them at the exit', slow, (t) => {
   const { status, stderr } = run(`
     // The timers that look for a stuck wait hold the store until they have run.
