@@ -328,7 +328,9 @@ export const unendedStream = /* @__PURE__ */ loss(
 
 /** Returns the error for a dial that ended before the peer's hello. A proxy may close or reset it. */
 export function ungreetedDial(error: Error | null): Error {
-  return error === null || rowOf(error) === brokenConnection ? closedAtOnce({ cause: error?.cause }) : error
+  const cause = error?.cause as { code?: unknown } | undefined
+  const hasReason = cause !== undefined && cause?.code !== 'ECONNRESET' && cause?.code !== 'EPIPE'
+  return error === null || (rowOf(error) === brokenConnection && !hasReason) ? closedAtOnce({ cause }) : error
 }
 
 // What a client (`pull-gossip/client`) notices. It keeps its writes, and dials again.

@@ -69,6 +69,19 @@ test('does not warn when the caller aborts with a plain Error after frames have 
   t.end()
 })
 
+test('does not warn when a listener of a peer in the same process aborts the stream', (t) => {
+  const [clock, warnings] = [new Clock(), warningsOf(t)]
+  const [a, b] = [storeAt(clock, 'a'), storeAt(clock, 'b')]
+  const stream = a.createStream()
+  pull(stream, b.createStream({ onEnd() {} }), stream)
+  clock.run(100)
+  b.on('change', () => stream.source(new Error('enough'), () => {}))
+  a.counter('calls').increment()
+  clock.run(100)
+  t.deepEqual(warnings, [])
+  t.end()
+})
+
 const carriers: Record<string, (t: Test) => Promise<AnyStream>> = {
   'a socket': async (t) => net.connect((await serve(t, () => {})).port, host),
   'a WebSocket': async (t) => new WebSocket(`ws://${host}:${await served(t, {}, () => {})}`),
@@ -147,6 +160,12 @@ test("points a page's node to the stopped server when a proxy accepts its WebSoc
   const message = await new Promise((resolve) => node.on('backoff', (_, { error }) => resolve(error?.message)))
   t.match(String(message), /proxy.*running/)
   await node.close()
+})
+
+test('keeps the reason when a server closes a WebSocket before its hello', async (t) => {
+  const port = await served(t, {}, (socket) => socket.close(1013, 'maintenance until noon'))
+  const [, { error }] = await next(nodeOf(t, 'job', { connect: `ws://${host}:${port}` }), 'backoff')
+  t.match(String(error?.message), /maintenance until noon/)
 })
 
 test('names a frozen process first, at both ends, when a server reads its connection too late', (t) => {

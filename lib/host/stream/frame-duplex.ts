@@ -34,6 +34,9 @@ export interface FrameOwner {
   onDone(): void
 }
 
+/** Whose frame is passing through the user's stages in this call stack, until it reaches a peer. */
+let sender: FrameOwner | null = null
+
 export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   /** The read that waits for a frame; null if none does. */
   openRead: SourceCallback<Out> | null = null
@@ -42,8 +45,6 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   #read: Source<unknown> | null = null
   #isReadEnded = false
   #hasFrame = false
-  /** Whether a frame is on its way through the stages after the source, in this call stack. */
-  #isSending = false
   #discarded = 0
   #cancelCut: (() => void) | null = null
   #isFinished = false
@@ -72,9 +73,9 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
 
   /** Answers the open read with a frame. */
   send(frame: Out): void {
-    this.#isSending = true
+    sender = this.#owner
     this.#takeRead()(null, frame)
-    this.#isSending = false
+    sender = null
   }
 
   /** Ends the source, and tells the open read. */
@@ -110,7 +111,7 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   }
 
   #abort(abort: End, cb: SourceCallback<Out>): void {
-    if (this.#isSending && this.openRead === null) markStageError(abort)
+    if (sender === this.#owner && this.openRead === null) markStageError(abort)
     this.ended ??= abort
     this.#owner.onLost(abort === true ? null : abort)
     this.#abortRead()
@@ -120,6 +121,7 @@ export class FrameDuplex<Out> implements Duplex<Out, unknown> {
   }
 
   #onFrame(frame: unknown, next: () => void): void {
+    sender = null
     this.#hasFrame = true
     this.#owner.onFrame(frame, next)
   }
