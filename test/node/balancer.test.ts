@@ -91,13 +91,17 @@ test('syncs all replicas when the balancer passes nothing on until the client ha
   t.ok(await syncs(balanced({ connect: front, create: create as typeof createNode })))
 })
 
-test('dials a balancer once while it does not listen, and finds all replicas when it does', async (t) => {
+test('dials a balancer once until a node dials this one, and then finds all replicas', async (t) => {
   const fleet = balanced({})
   const late = fleet.start('5', { listen: undefined, connect: front })
   await fleet.run(60_000)
   t.equal(fleet.dials.length, 1)
   late.listen(uriOf(5))
   await listening(late)
+  fleet.start('6', { connect: front })
+  await fleet.run(60_000)
+  t.equal(fleet.dials.length, 2, 'a node that merely listens is no replica')
+  fleet.start('7', { connect: uriOf(5) })
   t.ok(await syncs(fleet))
 })
 
@@ -123,15 +127,24 @@ test('dials a single host eight more times, and neither end notices', async (t) 
     for (const event of ['connect', 'disconnect', 'sync', 'error'] as const) node.store.on(event, () => seen.push(event))
     for (const event of ['reconnect', 'backoff', 'refused'] as const) node.on(event, () => seen.push(event))
   }
+  fleet.start('c', { connect: uriOf(2) })
   await fleet.run(500)
   const { length } = seen
   await fleet.run(100_000)
-  t.deepEqual([fleet.dials.length, seen.slice(length)], [9, []])
-  fleet.start('c', { connect: uriOf(2) })
-  await fleet.run(500)
+  t.deepEqual([fleet.dials.filter(({ host }) => host === 'b').length, seen.slice(length)], [9, []])
   fleet.crash('c')
   await fleet.run(60_000)
   t.equal(fleet.dials.filter(({ host }) => host === 'b').length, 9, 'and not again when it loses another host')
+})
+
+test('emits no error when a full host refuses the search for replicas', async (t) => {
+  const fleet = new Fleet(1, {})
+  const seen = new Set<string>()
+  fleet.start('a', { limits: { inboundMax: 1 } }).on('refused', () => seen.add('refused'))
+  fleet.start('b', { connect: uriOf(1) }).store.on('error', () => seen.add('error'))
+  fleet.start('c', { connect: uriOf(2) })
+  await fleet.run(60_000)
+  t.deepEqual([...seen], ['refused'])
 })
 
 test('finds a further replica when a balancer of WebSockets first leads to the same one twice', slow, async (t) => {
@@ -142,6 +155,8 @@ test('finds a further replica when a balancer of WebSockets first leads to the s
   let dials = 0
   const connect: Transport['connect'] = (_, signal) => inner.connect(String((dials++ < 2 ? b : c).info()), signal)
   const a = nodeOf(t, 'a', { listen, connect: 'ws://balancer', transports: { ws: { ...inner, connect } } })
+  await listening(a)
+  b.connect(String(a.info()))
   await until('it has found both', () => a.peers().length === 2)
   t.deepEqual(a.peers().map(({ host }) => host), ['b', 'c'])
 })

@@ -39,7 +39,7 @@ export class DialRunner {
     this.#running.get(attempt)?.abort()
   }
 
-  /** Reports an outcome. A search for more hosts has failed if it finds one that is known to be there. */
+  /** Reports an outcome. A search for more hosts has failed if it is refused, or finds a known host. */
   #dropIfKnown(outcome: DialInput<Connection>, signal: AbortSignal, report: (outcome: DialInput<Connection>) => void): void {
     if (outcome.type !== 'dialled' || signal.aborted) return report(outcome)
     const { time, links: { dial } } = this
@@ -47,7 +47,8 @@ export class DialRunner {
     if (known.length === 0) return report(outcome)
     // Some proxies pass nothing on until the client has spoken, so the wait ends before the dial does.
     peekHello(outcome.connection, { time, waitMs: dial.limits.dialMs / 2, signal }, (host, connection) => {
-      if (host === null || !known.includes(host)) return report({ ...outcome, connection })
+      const mayBeNew = host === undefined || (host !== null && !known.includes(host))
+      if (mayBeNew) return report({ ...outcome, connection })
       hangUp(connection)
       report({ type: 'dialFailed', attempt: outcome.attempt, error: null })
     })

@@ -12,20 +12,20 @@ import { copyOfCarrier, type Connection } from '../../transport/connection.js'
 
 /**
  * Calls `done` once, with the name that the peer claims, and a connection that still has all bytes.
- * The name is null after `waitMs`, after an abort, and if the peer sends no hello.
+ * The name is null if the peer refuses or ends the connection, and undefined after `waitMs` or an abort.
  */
 export function peekHello(
   connection: Connection,
   { time, waitMs, signal }: { time: Time; waitMs: number; signal: AbortSignal },
-  done: (host: string | null, rewound: Connection) => void
+  done: (host: string | null | undefined, rewound: Connection) => void
 ): void {
   const input = new RewindableSource((abort, cb) => connection.source(abort, cb))
-  const finish = (host: string | null): void => {
+  const finish = (host: string | null | undefined): void => {
     cancelTimer()
     signal.removeEventListener('abort', giveUp)
     done(host, { ...copyOfCarrier(connection), source: input.rewind() })
   }
-  const giveUp = (): void => finish(null)
+  const giveUp = (): void => finish(undefined)
   const cancelTimer = time.after(waitMs, giveUp)
   signal.addEventListener('abort', giveUp)
   doubleline.parse()(input.peek)(

@@ -151,13 +151,6 @@ export class DialScheduler {
     return this.targets.keptHosts().filter((host) => (owner ?? host) === host && !this.dial.needsLink(host))
   }
 
-  /** Looks for replicas at the addresses that were dialled before this node listened. */
-  listening(now: number): void {
-    for (const uri of [...this.targets.all].flatMap(({ host, uris }) => (host === null ? [] : [...uris]))) {
-      if (this.#resolved.mayBeOwnBalancer(uri)) this.targets.addSeeker(uri, now + seekMs)
-    }
-  }
-
   /** Keeps a member as if a crowded name had led to it. `uris` are the addresses that it tells. */
   keepMember(host: string, uris: readonly string[], now: number): void {
     const target = this.targets.of(host) ?? this.targets.add(host, this.crowded.names, now)
@@ -232,6 +225,7 @@ export class DialScheduler {
     const { host } = peer
     const { uri, resolved } = link
     this.targets.markBack(this.targets.of(host))
+    if (uri === null && peer.isNode) this.#dialledByNode(now)
     const target = this.#endHandshake(link)
     if (target === null || uri === null) return
     this.#dialsLeft?.delete(target)
@@ -258,6 +252,7 @@ export class DialScheduler {
     const target = this.#endHandshake(link)
     if (target === null) return
     if (!mirrored) return this.backOff(target, ungreetedDial(error), now)
+    this.#dialledByNode(now)
     const { uri, resolved } = link
     if (resolved !== null) this.#resolved.record(resolved)
     // The other addresses of the name must still be tried. They show whether the host is gone.
@@ -329,6 +324,15 @@ export class DialScheduler {
       this.#dialsLeft?.set(target, (this.#dialsLeft.get(target) ?? 0) - 1)
       this.#attempts.add(attempt)
       this.dial.request({ type: 'dial', attempt })
+    }
+  }
+
+  /** The first time that a node dials this one, looks for replicas wherever a node has answered. */
+  #dialledByNode(now: number): void {
+    if (this.#resolved.isDialledByNode) return
+    this.#resolved.markDialledByNode()
+    for (const uri of [...this.targets.all].flatMap(({ host, uris }) => (host === null ? [] : [...uris]))) {
+      if (this.#resolved.mayBeOwnBalancer(uri)) this.targets.addSeeker(uri, now + seekMs)
     }
   }
 

@@ -204,8 +204,7 @@ export class Dial<Connection = unknown> {
       case 'close':
         return this.#close(input.owed ?? [])
       case 'listening':
-        this.uris = input.uris
-        return this.scheduler.listening(now)
+        return void (this.uris = input.uris)
       case 'accepted':
         return this.#accepted(input.connection, input.address, now)
       case 'dialled':

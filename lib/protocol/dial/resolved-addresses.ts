@@ -17,11 +17,17 @@ const addressesMax = 1_000
 type KnownHost = { host: string; life: string | null; isNode: boolean; isShared: boolean }
 
 export class ResolvedAddresses {
+  /** Whether a node has dialled this one. That includes this node itself. */
+  isDialledByNode = false
   readonly #entries = new BoundedMap<string, KnownHost>(addressesMax)
   /** The names that have led to several hosts at one time. */
   readonly #services = new BoundedMap<string, null>(addressesMax)
 
   constructor(private readonly dial: Dial) {}
+
+  markDialledByNode(): void {
+    this.isDialledByNode = true
+  }
 
   /** Records that a host answered at an address; by default this node itself. */
   record(uri: string, peer?: PeerIdentity): void {
@@ -69,11 +75,12 @@ export class ResolvedAddresses {
   }
 
   /**
-   * Whether an address may be the load balancer of this node and its replicas: this node listens, and
-   * has found itself or another node there.
+   * Whether an address may be the load balancer of this node and its replicas: a node has answered
+   * there, and a node has dialled this one. Every replica dials, so each part of a split fleet has
+   * a replica that was dialled.
    */
   mayBeOwnBalancer(uri: string): boolean {
-    return this.dial.uris.length > 0 && this.#entries.get(uri)?.isNode === true
+    return this.dial.uris.length > 0 && this.isDialledByNode && this.#entries.get(uri)?.isNode === true
   }
 
   isShared(uri: string): boolean {

@@ -15,7 +15,31 @@ function overtaken(): boolean {
   return b.dial.link('a') !== second
 }
 
+/** Whether host a looks for more hosts at a balancer that has led it to b. */
+function searches({ isDialledBack }: { isDialledBack: boolean }): boolean {
+  const a = new Record('a')
+  a.dial.input({ type: 'listening', uris: ['m:a'] })
+  a.dial.connect(['m:balancer'], 0)
+  a.meet(a.dialled('m:balancer'), 'b', 0)
+  if (isDialledBack) a.meet(a.accept(), 'b', 0)
+  a.dial.tick(1_000)
+  return a.calls.length > 1 && a.resolvedToTry(['m:balancer']).length > 0
+}
+
 export const dialMutations: readonly Mutation[] = [
+  {
+    name: 'an address counts as a balancer only after two hosts have answered there',
+    story: () => !searches({ isDialledBack: true }),
+    patches: [replace('whether an address may be the balancer of this node', () =>
+      function(uri) {
+        return this.isShared(uri)
+      })]
+  },
+  {
+    name: 'a node that nobody dials looks for replicas',
+    story: () => searches({ isDialledBack: false }),
+    patches: [replace('whether an address may be the balancer of this node', () => () => true)]
+  },
   {
     name: 'each end keeps the link that it saw first, and closes the other',
     seed: 46,
