@@ -120,6 +120,35 @@ test('keeps dialling the balancer when it has led to this node after the only ot
   t.deepEqual(fleet.unlinked('a'), [])
 })
 
+test('becomes coherent after a scale-down when the balancer first leads to this node', async (t) => {
+  const fleet = new Fleet(1, {})
+  let backend = 1
+  fleet.balancers.set(front, () => uriOf(backend))
+  const a = fleet.start('a', { connect: front })
+  for (const host of ['b', 'c']) fleet.start(host)
+  for (backend of [1, 2, 3]) await fleet.run(5_000)
+  t.deepEqual(fleet.unlinked('a'), [])
+  fleet.crash('c')
+  for (backend of [1, 2]) await fleet.run(5_000)
+  await fleet.run(60_000)
+  t.deepEqual([a.store.coherent, a.peers().map(({ host }) => host)], [true, ['b']])
+})
+
+test('finds a new host at a name after another one has restarted, and has dialled first', async (t) => {
+  const fleet = new Fleet(1, {})
+  fleet.names.set(name, [1, 2].map((i) => uriOf(i)))
+  fleet.start('a', { connect: name })
+  fleet.start('b')
+  await fleet.run(5_000)
+  fleet.crash('b')
+  await fleet.run(60_000)
+  fleet.start('b', { connect: uriOf(1) })
+  fleet.start('c')
+  fleet.names.set(name, [1, 2, 3].map((i) => uriOf(i)))
+  await fleet.run(100_000)
+  t.deepEqual(fleet.unlinked('a'), [])
+})
+
 test('dials a single host eight more times, and neither end notices', async (t) => {
   const seen: string[] = []
   const fleet = new Fleet(1, { key: 'sixteen bytes or more', authorize: () => seen.push('authorize') > 0 })

@@ -148,7 +148,9 @@ export class DialScheduler {
   hostsToSkip({ target }: DialAttempt, resolved: string | null): string[] {
     if (!target.isSeeker || resolved === null || !this.#resolved.mayBeOwnBalancer(resolved)) return []
     const owner = this.#resolved.owner(resolved)
-    return this.targets.keptHosts().filter((host) => (owner ?? host) === host && !this.dial.needsLink(host))
+    const hosts = this.targets.keptHosts().filter((host) => !this.dial.needsLink(host))
+    // Only a session records that the owner has restarted, or that another host answers there.
+    return owner === undefined ? hosts : hosts.filter((host) => host === owner && this.#resolved.isOccupied(resolved))
   }
 
   /** Keeps a member as if a crowded name had led to it. `uris` are the addresses that it tells. */
@@ -255,8 +257,8 @@ export class DialScheduler {
     this.#dialledByNode(now)
     const { uri, resolved } = link
     if (resolved !== null) this.#resolved.record(resolved)
-    // The other addresses of the name must still be tried. They show whether the host is gone.
-    if (target.host !== null && target.resolvedCount > 1 && resolved !== null)
+    // The other hosts at a name or a balancer must still be tried. They show whether the host is gone.
+    if (target.host !== null && resolved !== null && (target.resolvedCount > 1 || this.#resolved.isShared(resolved)))
       return this.backOff(target, error, now, selfDialsMax)
     // The target now prefers its other addresses. But those may be dead, and this one a load balancer.
     const hasOthers = target.host !== null || target.resolvedCount > 1

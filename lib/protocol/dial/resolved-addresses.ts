@@ -77,10 +77,11 @@ export class ResolvedAddresses {
   /**
    * Whether an address may be the load balancer of this node and its replicas: a node has answered
    * there, and a node has dialled this one. Every replica dials, so each part of a split fleet has
-   * a replica that was dialled.
+   * a replica that was dialled. A shared address is a balancer in any case.
    */
   mayBeOwnBalancer(uri: string): boolean {
-    return this.dial.uris.length > 0 && this.isDialledByNode && this.#entries.get(uri)?.isNode === true
+    const mayBeReplica = this.isDialledByNode || this.isShared(uri)
+    return mayBeReplica && this.dial.uris.length > 0 && this.#entries.get(uri)?.isNode === true
   }
 
   isShared(uri: string): boolean {
