@@ -43,10 +43,16 @@ export class AckRetry {
 
   /** Call when the peer has acknowledged all that it got before the ping `echoedTo`. */
   answered(peer: Peer, echoedTo: number): void {
+    const { ackRequest } = this.session.sender.ackSender
+    const moves = ackRequest.takeAnswer(echoedTo)
+    if (moves !== null && !this.isHindered) this.#retry(peer, moves)
+    // While confirmed writes overlap, every claim crosses a request. One ping at a time is enough.
+    if (!ackRequest.isOpen) this.checkPlainAnswer(peer)
+  }
+
+  /** Exchanges again the authors that last changed by `moves`, unless they are acknowledged. */
+  #retry(peer: Peer, moves: number): void {
     const { refusals, sender } = this.session
-    this.checkPlainAnswer(peer)
-    const moves = sender.ackSender.ackRequest.takeAnswer(echoedTo)
-    if (moves === null || this.isHindered) return
     const before = this.#tries
     const again = [...before ?? []].flatMap(([author, tries]) => (tries < triesMax && peer.lagOf(author) > 0 ? [author] : []))
     const authors = [...this.#unacknowledged(peer, moves), ...again]

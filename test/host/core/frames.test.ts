@@ -6,7 +6,7 @@ import test from 'tape'
 import { createBus, createStore, type Frame, type Store } from '../../../index.js'
 import { createStore as createPageStore } from '../../../lib/entries/browser.js'
 import { Clock, doneIn } from '../../support/clock.js'
-import { storeAt } from '../../support/stores.js'
+import { FakePeer, storeAt } from '../../support/stores.js'
 
 /** Connects three peers to a hub, and records the frames after the first pings. */
 function hubOf(create: typeof createStore | typeof createPageStore) {
@@ -56,3 +56,28 @@ for (const [sort, create] of [['a store', createStore], ["a page's store", creat
     t.end()
   })
 }
+
+test('takes fewer than three frames for each write when ten confirmations overlap', async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a')
+  const [near, far] = [store.createStream(), storeAt(clock, 'b').createStream()]
+  let frames = 0
+  for (const [from, to] of [[near, far], [far, near]] as const) {
+    const reader = new FakePeer(to, { deaf: true })
+    const delay = (frame: Frame): void => {
+      frames += 1
+      clock.after(50, () => void reader.say(frame))
+    }
+    pull(from.source, pull.drain(delay))
+  }
+  clock.run(6_000)
+  frames = 0
+  const waits: Promise<unknown>[] = []
+  for (let i = 0; i < 100; i += 1) {
+    store.counter('calls').increment()
+    waits.push(store.settled())
+    clock.run(10)
+  }
+  t.ok(await doneIn(clock, 100, Promise.all(waits)))
+  t.ok(frames < 300, `${frames} frames`)
+})
