@@ -110,6 +110,18 @@ test('sends no list when the last session is still open, or has changed the list
   t.end()
 })
 
+test("does not hash a pub's long list when a phone with a shorter one returns", (t) => {
+  const { clock, host: pub } = new Pub({ follow: [ann, bob, ...crowdOf(1_024)] })
+  const phone = hostOf(clock, bob, { follow: [ann, carl, ...crowdOf(100)] })
+  new Line(clock, phone, pub).last(500)
+  pub.me.follow(eve.id)
+  const { frames, bytes } = new Line(clock, phone, count(pub, 1)).last(500)
+  t.deepEqual(frames.flatMap((frame) => ('lists' in frame ? [frame.lists[0] !== ''] : [])).filter(Boolean), [true])
+  t.ok(bytes < 2_200, `${bytes} bytes`)
+  t.equal(phone.counter('n').value, 1)
+  t.end()
+})
+
 test('syncs in one connection of 32 kbit/s when the phone follows 6,000 people', slow, (t) => {
   const { clock, host: pub } = new Pub()
   const phone = hostOf(clock, bob, { follow: [...crowdOf(6_000), carl] })

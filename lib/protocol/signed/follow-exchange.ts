@@ -31,6 +31,9 @@ import { RefetchAllowance } from './refetch-allowance.js'
 /** A list of up to this many bits of length is sent whole, because waiting would cost more. */
 const smallBits = 6
 
+/** Hashing a list with more bits of length takes over 5 ms, and is needed again after each follow. */
+const cheapBits = 10
+
 export class FollowExchange {
   /** Whether the peer's first list is complete. */
   isKnown = false
@@ -136,7 +139,10 @@ export class FollowExchange {
     if (this.#hasBegun || peer === null) return
     this.#hasBegun = true
     if (hello.usesSketches) {
-      const [own, kept] = [this.#ownSnapshot(), this.kept.of(peer.host)]
+      const kept = this.kept.of(peer.host)
+      // A peer with a shorter list has only got answers, so it cannot have this host's whole list.
+      const isHashWasted = kept?.isAll === false && this.#ourBits > Math.max(cheapBits, this.#theirBits ?? 0)
+      const own = isHashWasted ? null : this.#ownSnapshot()
       this.#hashed = { own, kept }
       this.#queue.push({ lists: [own?.hash ?? '', kept?.hash ?? ''] })
     } else if (summaries.areUsed && this.#areBothLong && this.#ourBits === this.#theirBits) {
