@@ -44,6 +44,7 @@ const mayDiffer = {
     'NameTexts.starts',
     'NameTexts.written'
   ],
+  "after an image, each author's next change counts as a jump, which only causes a claim": ['Log.jumps', 'Author.lastStored'],
   'an image leaves bodies encoded until they are read; `contentsOf` reads them': ['CellBlock.bodies', 'CellBlock.frozen'],
   'after an image, arrivals go on above those of the earlier process; `contentsOf` has their order': [
     'Log.end',
