@@ -147,10 +147,16 @@ export class DialScheduler {
   /** See `Dial.hostsToSkip`. */
   hostsToSkip({ target }: DialAttempt, resolved: string | null): string[] {
     if (!target.isSeeker || resolved === null || !this.#resolved.mayBeOwnBalancer(resolved)) return []
-    const owner = this.#resolved.owner(resolved)
-    const hosts = this.targets.keptHosts().filter((host) => !this.dial.needsLink(host))
-    // Only a session records that the owner has restarted, or that another host answers there.
-    return owner === undefined ? hosts : hosts.filter((host) => host === owner && this.#resolved.isOccupied(resolved))
+    return this.targets.keptHosts().filter((host) => this.#resolved.isKnownAt(resolved, host) && !this.dial.needsLink(host))
+  }
+
+  /** The first time that a node dials this one, looks for replicas wherever a node has answered. */
+  dialledByNode(now: number): void {
+    if (this.#resolved.isDialledByNode) return
+    this.#resolved.markDialledByNode()
+    for (const uri of [...this.targets.all].flatMap(({ host, uris }) => (host === null ? [] : [...uris]))) {
+      if (this.#resolved.mayBeOwnBalancer(uri)) this.targets.addSeeker(uri, now + seekMs)
+    }
   }
 
   /** Keeps a member as if a crowded name had led to it. `uris` are the addresses that it tells. */
@@ -227,7 +233,6 @@ export class DialScheduler {
     const { host } = peer
     const { uri, resolved } = link
     this.targets.markBack(this.targets.of(host))
-    if (uri === null && peer.isNode) this.#dialledByNode(now)
     const target = this.#endHandshake(link)
     if (target === null || uri === null) return
     this.#dialsLeft?.delete(target)
@@ -254,7 +259,7 @@ export class DialScheduler {
     const target = this.#endHandshake(link)
     if (target === null) return
     if (!mirrored) return this.backOff(target, ungreetedDial(error), now)
-    this.#dialledByNode(now)
+    this.dialledByNode(now)
     const { uri, resolved } = link
     if (resolved !== null) this.#resolved.record(resolved)
     // The other hosts at a name or a balancer must still be tried. They show whether the host is gone.
@@ -326,15 +331,6 @@ export class DialScheduler {
       this.#dialsLeft?.set(target, (this.#dialsLeft.get(target) ?? 0) - 1)
       this.#attempts.add(attempt)
       this.dial.request({ type: 'dial', attempt })
-    }
-  }
-
-  /** The first time that a node dials this one, looks for replicas wherever a node has answered. */
-  #dialledByNode(now: number): void {
-    if (this.#resolved.isDialledByNode) return
-    this.#resolved.markDialledByNode()
-    for (const uri of [...this.targets.all].flatMap(({ host, uris }) => (host === null ? [] : [...uris]))) {
-      if (this.#resolved.mayBeOwnBalancer(uri)) this.targets.addSeeker(uri, now + seekMs)
     }
   }
 

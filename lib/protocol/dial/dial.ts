@@ -312,6 +312,7 @@ export class Dial<Connection = unknown> {
     const isUnwanted = (link.member ?? peer.host) !== peer.host || this.scheduler.declines(link, peer, now)
     if (isUnwanted) return this.request({ type: 'close', link, reason: 'unkept' })
     link.identify(peer)
+    if (link.uri === null && peer.isNode) this.scheduler.dialledByNode(now)
     this.scheduler.hello(link, peer, now)
     const pair = this.pairs.get(peer.host) ?? new Pair(this, peer.host)
     this.pairs.set(peer.host, pair)

@@ -84,6 +84,11 @@ export class ResolvedAddresses {
     return mayBeReplica && this.dial.uris.length > 0 && this.#entries.get(uri)?.isNode === true
   }
 
+  /** Whether a hello of this host at an address would be no news. After the host's restart, it is news. */
+  isKnownAt(uri: string, host: string): boolean {
+    return this.isShared(uri) || (this.owner(uri) === host && this.isOccupied(uri))
+  }
+
   isShared(uri: string): boolean {
     return this.#entries.get(uri)?.isShared === true
   }
