@@ -5,7 +5,7 @@ import test from 'tape'
 import { ignore } from '../../lib/base/pull.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
-import { ann, bob, carl, eve, give, Hand, hostOf, person, seal, type Host, type Sealed } from './hosts.js'
+import { ann, bob, carl, eve, give, Hand, hostOf, person, seal, type Sealed } from './hosts.js'
 import { copies, count, pubOf, wasteStories } from './waste-stories.js'
 
 for (const [name, story] of Object.entries(wasteStories)) {
@@ -60,7 +60,7 @@ test('counts the waste when strangers hang up before WebCrypto has answered', (t
   const { pub, seen } = pubOf(clock, { slowMs: 2 })
   const visit = (name: string, messages: Sealed[], stayMs: number): void => {
     const stream = pub.createStream()
-    const hand = new Hand(clock, { createStream: () => stream } as Host, person(name))
+    const hand = new Hand(clock, { createStream: () => stream }, person(name))
     clock.run(20)
     hand.send(...messages)
     clock.run(stayMs)

@@ -148,14 +148,14 @@ class History {
   }
 
   #carrier({ hasStored }: Host): Through<unknown, unknown> {
-    return pull.filter((frame) => {
+    return pull.filter((frame: unknown) => {
       const names = ([frame].flat() as { c?: unknown; n: string[] }[]).flatMap(({ c, n }) => (c === undefined ? [] : n))
       for (const name of names)
         if (name.startsWith('once') && !hasStored(name)) this.faults.push(`${name} left before it was stored`)
       const isLost = names.length > 0 && this.#chance.odds(this.#lossOdds)
       this.#hasLost ||= isLost
       return !isLost
-    }) as Through<unknown, unknown>
+    })
   }
 
   #act(host: Host): void {
