@@ -1,9 +1,8 @@
 /**
- * Handles the flags and arguments that name a file or a folder: expands `~/`, and finds stray spaces.
+ * Expands `~/` in all flags and arguments that name a file or a folder.
  */
 import type { Command, Option } from 'commander'
 import { withHome } from '../../lib/journal/expand-home.js'
-import { databaseUrlIn } from './database-url.js'
 
 export function isPath({ flags }: Option): boolean {
   return /<(path|file|folder)>/.test(flags)
@@ -19,23 +18,4 @@ export function expandPaths(command: Command): void {
     const value: unknown = command.processedArgs[i]
     if (typeof value === 'string' && ['file', 'folder'].includes(argument.name())) command.processedArgs[i] = withHome(value)
   }
-}
-
-/**
- * Returns a warning for each flag or variable whose path begins or ends with an invisible character.
- * The path is not trimmed, because a host may already keep its data there.
- */
-export function spaceNotesOn(command: Command): string[] {
-  return command.options.filter(isPath).flatMap((option) => {
-    const value: unknown = command.getOptionValue(option.attributeName())
-    // No note may show the password in a database's URL.
-    if (typeof value !== 'string' || databaseUrlIn(value) !== null) return []
-    const end = /[\s\p{Cf}]$/u.test(value) ? 'ends' : /^[\s\p{Cf}]/u.test(value) ? 'begins' : null
-    if (end === null) return []
-    const name = command.getOptionValueSource(option.attributeName()) === 'env' ? option.envVar : option.long
-    return [
-      `${name} ${end} with a space or another invisible character, so the path is ${JSON.stringify(value)}: ` +
-      'remove that character, and move any data that is already there'
-    ]
-  })
 }

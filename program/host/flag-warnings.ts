@@ -8,7 +8,8 @@ import type { Command, Option } from 'commander'
 import { databaseUrlIn } from '../common/database-url.js'
 import { variablePrefix } from '../common/flags.js'
 import { flagByMeaning, wordOf } from '../common/flag-suggestions.js'
-import { isPath, spaceNotesOn } from '../common/paths.js'
+import { isPath } from '../common/paths.js'
+import { spaceNotesOn } from '../common/stray-spaces.js'
 import type { HostFlags } from './run.js'
 
 /**
