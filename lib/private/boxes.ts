@@ -7,7 +7,7 @@ import { bytesOf } from '../base/utf8.js'
 import type { Expire } from '../protocol/log/expire-time.js'
 import type { Seq } from '../protocol/log/seq-set.js'
 import { isToken } from '../protocol/wire/checks.js'
-import { after, nonceBytes, tagBytes, type Cipher, type Soon } from './cipher.js'
+import { after, all, nonceBytes, tagBytes, type Cipher, type Soon } from './cipher.js'
 
 export { boxKind } from '../protocol/kinds/json-body.js'
 
@@ -39,9 +39,13 @@ export class Boxes {
     return this.cipher.seal(clear, bound, this.nonceSeedOf(bound, clear))
   }
 
-  /** Returns null unless a member has sealed the box with these clear fields. */
-  open(box: string, fields: ClearFields): Soon<Content | null> {
-    return after(this.cipher.open(box, this.boundOf(fields)), (clear) => (clear === null ? null : contentOf(clear)))
+  /**
+   * Returns the content of each change's box, or null unless a member has sealed that box with the
+   * change's clear fields. It takes a list, because further promises for each box are slow in a page.
+   */
+  open(changes: readonly (ClearFields & { box: unknown })[]): Soon<(Content | null)[]> {
+    const clears = changes.map((one) => (typeof one.box === 'string' ? this.cipher.open(one.box, this.boundOf(one)) : null))
+    return after(all(clears), (texts) => texts.map((clear) => (clear === null ? null : contentOf(clear))))
   }
 
   private boundOf({ author, seq, said }: ClearFields): string {

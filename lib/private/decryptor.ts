@@ -61,16 +61,15 @@ export class Decryptor {
     let seq = 0
     const changes = message.seqs.map((step, i) => {
       seq += step
-      const fields = { author, seq, said: message.expires?.said[i] ?? null }
-      return after(this.contentOf(message, i, fields), (content): Opened => ({ ...fields, content }))
+      // A change in clear counts as a bad box.
+      return { author, seq, said: message.expires?.said[i] ?? null, box: message.kind === boxKind ? message.bodies[i] : null }
     })
-    return after(all(changes), (opened) => this.byKind(message, opened))
-  }
-
-  /** A change in clear counts as a bad box. */
-  private contentOf({ kind, bodies }: Of<'change'>, i: number, fields: ClearFields): Soon<Content | null> {
-    const box = bodies[i]
-    return kind === boxKind && typeof box === 'string' ? this.boxes.open(box, fields) : null
+    return after(this.boxes.open(changes), (contents) => {
+      return this.byKind(
+        message,
+        changes.map((one, i) => ({ author, seq: one.seq, said: one.said, content: contents[i] ?? null }))
+      )
+    })
   }
 
   /** Bad boxes get a message too, which the session counts, refuses and reports. */

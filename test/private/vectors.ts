@@ -20,7 +20,8 @@ export async function recomputed(vectors: string, cipherOf: (keys: CipherKeys) =
   for (const lines of changes) {
     const [[author, seq, said], content, , , box] = JSON.parse(`[${lines.join()}]`) as Vector
     const [[kind, name, part], place] = [content, { author, seq, said }]
-    const made = [boxes.open(box, place), boxes.nameOf(kind, name), boxes.partOf(kind, name, part), boxes.seal(content, place)]
+    const [opened] = await boxes.open([{ ...place, box }])
+    const made = [opened, boxes.nameOf(kind, name), boxes.partOf(kind, name, part), boxes.seal(content, place)]
     const results = await Promise.all(made.map(async (one) => one))
     parts.push([[author, seq, said], ...results].map((one) => JSON.stringify(one)))
   }

@@ -5,6 +5,7 @@ import { replicate } from '../../../lib/entries/stream.js'
 import { access, createStore, values } from '../../../lib/entries/browser.js'
 import { createSecret, openGroup } from '../../../lib/entries/private.js'
 import { webCipher } from '../../../lib/private/web-cipher.js'
+import { wronglyOpened } from '../../private/many-boxes.js'
 import { recomputed } from '../../private/vectors.js'
 
 declare const location: { href: string; host: string }
@@ -21,4 +22,9 @@ async function join(): Promise<number> {
   return store.counter('née 0').value
 }
 
-Object.assign(globalThis, { createSecret, join, vectorsOf: (text: string) => recomputed(text, webCipher) })
+Object.assign(globalThis, {
+  createSecret,
+  join,
+  wronglyOpened: () => wronglyOpened(webCipher),
+  vectorsOf: (text: string) => recomputed(text, webCipher)
+})

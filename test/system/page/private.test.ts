@@ -11,6 +11,16 @@ import { vectorsIn } from '../../private/vectors.js'
 import { host, inPage, pageOfCode, root, served, skip } from '../../support/chromium.js'
 import { until } from '../../support/nodes.js'
 import { opened } from './opened.js'
+import { browserOf, skipFirefox } from './tabs.js'
+
+for (const [kind, lacks] of [['chromium', skip], ['firefox', skipFirefox]] as const) {
+  test(`opens only the good boxes when ${kind} gets many of all sizes at once`, { skip: lacks }, async (t) => {
+    const port = await served(t, await pageOfCode('test/system/page/private-page.ts'), () => {})
+    const page = await (await browserOf(t, kind)).newPage()
+    await page.goto(`http://${host}:${port}`)
+    t.deepEqual(await page.evaluate('wronglyOpened()'), [])
+  })
+}
 
 test('gives the vectors of the protocol, and joins a group of Node by a link', { skip }, async (t) => {
   const secret = secretOf('family')
