@@ -11,7 +11,7 @@
  */
 import { warnBeforeExit } from '../../base/before-exit.js'
 import { isServerMissing } from '../../base/failure-warnings.js'
-import { LazyMap } from '../../base/lazy.js'
+import { LazyMap, LazySet } from '../../base/lazy.js'
 import { realTime } from '../../base/time.js'
 import { warn } from '../../base/warn.js'
 import type { Permit } from '../../protocol/sync/access.js'
@@ -42,6 +42,8 @@ let closingNow: Set<string> | null = null
 export class LostWrites {
   /** What each expected host was sent. A host without an entry is meant to get all. */
   readonly #sent = new LazyMap<string, Sent>()
+  /** The last hosts that have left with a filter, oldest first. */
+  readonly #filtered = new LazySet<string>()
   /** The peers of rule 1 that no wait includes, such as one that has never greeted. */
   readonly #unreached = new LazyMap<string, Sent>()
   /** The last peer of a stream without an `id`. It counts once the program has called `ready`. */
@@ -83,6 +85,16 @@ export class LostWrites {
   #noteSent(host: string, sent: Sent, canReplace: boolean): void {
     if (this.core.replica.sessions.with(host).some(({ canConfirm }) => canConfirm)) return
     if ((canReplace && sent !== 'none') || (this.#sent.get(host) ?? 'none') === 'none') this.#sent.set(host, sent)
+    if (typeof sent === 'object') this.#limitFilters(host)
+  }
+
+  /** A filter may hold much of the user's memory. So an earlier host loses its filter, and is meant to get all. */
+  #limitFilters(latest: string): void {
+    this.#filtered.delete(latest)
+    const [oldest = latest] = this.#filtered.add(latest)
+    if (this.#filtered.size <= rememberedMax) return
+    this.#filtered.delete(oldest)
+    if (typeof this.#sent.get(oldest) === 'object') this.#sent.set(oldest, 'all')
   }
 
   /** Call when a host, or with null any, may have become absent or unexpected. */

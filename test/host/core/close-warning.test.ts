@@ -293,14 +293,24 @@ test('remembers only the last 100 ids that were never answered', async (t) => {
   }
 })
 
-test('names none of many absent peers when the write was kept from each', async (t) => {
-  for (const send of [false, true]) {
-    const [clock, warnings] = [new Clock(), warningsIn(t)]
-    const store = storeAt(clock, 'server', { authorize: () => ({ read: ({ name }) => name === 'shared' }) })
-    for (let i = 0; i < 101; i += 1) new FakePeer(store.createStream(`id-${i}`, { send })).hello(`sensor-${i}`).stop()
+test('names none of many absent peers when their streams were to send nothing', async (t) => {
+  const [clock, warnings] = [new Clock(), warningsIn(t)]
+  const store = storeAt(clock, 'server')
+  for (let i = 0; i < 101; i += 1) new FakePeer(store.createStream(`id-${i}`, { send: false })).hello(`sensor-${i}`).stop()
+  store.counter('private').increment()
+  await close(clock, store)
+  t.deepEqual(warnings, [])
+})
+
+test('asks only the filters of the last 100 peers that have gone, and names the earlier peers', async (t) => {
+  for (const count of [100, 101]) {
+    const [clock, hosts, asked] = [new Clock(), [] as string[], new Set<string>()]
+    const store = storeAt(clock, 'server', { authorize: ({ host }) => ({ read: () => !asked.add(host) }) })
+    store.on('undelivered', (missing) => hosts.push(...missing))
+    for (let i = 0; i < count; i += 1) new FakePeer(store.createStream(`id-${i}`)).hello(`user-${i}`).stop()
     store.counter('private').increment()
     await close(clock, store)
-    t.deepEqual(warnings, [])
+    t.deepEqual([asked.size, hosts], [100, count === 100 ? [] : ['user-0']])
   }
 })
 
@@ -318,15 +328,15 @@ test('closes, and warns, when the filter of a peer that has gone throws', async 
 })
 
 test('calls the filters of absent peers at most a million times when it closes', slow, async (t) => {
-  for (const count of [100, 101]) {
+  for (const count of [10_000, 10_001]) {
     const [clock, hosts] = [new Clock(), [] as string[]]
     let calls = 0
     const store = storeAt(clock, 'server', { authorize: () => ({ read: () => (calls += 1) < 0 }) })
     store.on('undelivered', (missing) => hosts.push(...missing))
-    for (let i = 0; i < count; i += 1) new FakePeer(store.createStream(`id-${i}`)).hello(`user-${i}`).stop()
-    for (let i = 0; i < 10_000; i += 1) store.counter(`private-${i}`).increment()
+    for (let i = 0; i < 100; i += 1) new FakePeer(store.createStream(`id-${i}`)).hello(`user-${i}`).stop()
+    for (let i = 0; i < count; i += 1) store.counter(`private-${i}`).increment()
     await close(clock, store)
-    t.deepEqual([calls, hosts.length], [1e6, count - 100])
+    t.deepEqual([calls, hosts.length], [1e6, count - 10_000])
   }
 })
 
