@@ -62,6 +62,19 @@ test('has cancelled an open stream when the pub has closed', async (t) => {
   t.ok(isCancelled)
 })
 
+test('cancels a stream without a pause when its route answers after the pub has closed', async (t) => {
+  let isCancelled = false
+  let answer: ((response: Response) => void) | null = null
+  const publicRoutes = { 'GET /a': () => new Promise((resolve) => answer = resolve) }
+  const pub = await startPub({ net: 'club', port: 0, folder: scratchFolder(), publicRoutes })
+  fetch(new URL('/a', pub.invitationLink())).catch(() => {})
+  await eventually(() => answer !== null)
+  await pub.close()
+  answer!(new Response(new ReadableStream({ cancel: () => void (isCancelled = true) })))
+  await new Promise(setImmediate)
+  t.ok(isCancelled)
+})
+
 test('answers 500, and logs the cause, when the file of a route is missing', async (t) => {
   const warnings = warningsOf(t)
   const open = (): Readable => createReadStream(join(scratchFolder(), 'missing'))

@@ -33,9 +33,14 @@ export async function listen(port: number | string, address: string): Promise<Li
   let serve: Listening['serve'] = () => {}
   const served = new Promise<PublicRoutes>((resolve) => serve = resolve)
   const bodies = new Set<StreamedBody>()
+  function cancelAtStop(body: StreamedBody): void {
+    if (!server.listening) return body.cancel()
+    bodies.add(body)
+    void body.ended.then(() => bodies.delete(body))
+  }
   // Node's own limit of five minutes would cut a large photo on a slow line.
   const server = createServer({ requestTimeout: answerMsMax(photoBytesMax) }, (request, response) => {
-    served.then((routes) => answer(routes, request, response, bodies)).catch(refusalOf)
+    served.then((routes) => answer(routes, request, response, cancelAtStop)).catch(refusalOf)
       .then((answered) => send(answered, response))
       .catch((error: unknown) => {
         // A route's stream has failed, or its `Refusal` has a status that HTTP does not have.
@@ -63,7 +68,7 @@ async function answer(
   routes: PublicRoutes,
   request: IncomingMessage,
   outgoing: ServerResponse,
-  bodies: Set<StreamedBody>
+  onBody: (body: StreamedBody) => void
 ): Promise<Answer> {
   const { path, query } = addressOf(request)
   const route = routes[`${request.method === 'HEAD' ? 'GET' : request.method} ${path}`]
@@ -75,8 +80,7 @@ async function answer(
   if (!(result instanceof Response)) return { status: 200, headers, body: await response.text() }
   if (response.body === null) return { status: response.status, headers, body: '' }
   const body = new StreamedBody(response.body, response.headers.get('content-type') ?? '', outgoing)
-  bodies.add(body)
-  void body.ended.then(() => bodies.delete(body))
+  onBody(body)
   await body.begin()
   return { status: response.status, headers, body }
 }
