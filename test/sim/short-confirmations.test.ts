@@ -5,6 +5,7 @@ import test from 'tape'
 import { Log } from '../../lib/protocol/log/log.js'
 import { AckRequest } from '../../lib/protocol/sync/ack-request.js'
 import { AckRetry } from '../../lib/protocol/sync/ack-retry.js'
+import { ChangeReceiver } from '../../lib/protocol/sync/change-receiver.js'
 import { ImpliedClaim } from '../../lib/protocol/sync/implied-claim.js'
 import { Sender } from '../../lib/protocol/sync/sender.js'
 import { slow } from '../support/slow.js'
@@ -21,6 +22,7 @@ const replace = replacerOf({
   'when an overdue acknowledgement is asked for': method(AckRetry, (it) => it.look),
   'whether a claim is implied': getter(ImpliedClaim, (it) => it.isImplied),
   "what a gap in the peer's vector leads to": method(ImpliedClaim, (it) => it.acknowledged),
+  'whether the sender of a change holds its seq': method(ChangeReceiver, (it) => it['provesSeq']),
   'whether a request goes with the changes': method(Sender, (it) => it['frameOf'])
 })
 
@@ -68,6 +70,14 @@ const mutations = [
     patch: replace("what a gap in the peer's vector leads to", () => () => {})
   },
   {
+    name: 'a late copy of a dropped change leaves a gap in the vector of its sender',
+    seed: 466,
+    patch: replace('whether the sender of a change holds its seq', (real) =>
+      function(outcome, ...rest) {
+        return outcome !== 'lacked' && real.call(this, outcome, ...rest)
+      })
+  },
+  {
     name: 'a request counts as sent although its frame lacks it',
     seed: 25,
     patch: replace('whether a request goes with the changes', (real) =>
@@ -90,6 +100,10 @@ async function firstFault(seeds: readonly number[]): Promise<string | null> {
 test('confirms each write in time, and none too early, when journals are slow and frames are lost', async (t) => {
   const seeds = seedsOf(500)
   t.equal(await firstFault(seeds), null, toldOf(seeds))
+})
+
+test('shows no lag when a slower line brings a change that a later one has removed', async (t) => {
+  t.equal(await firstFault([466]), null)
 })
 
 for (const { name, seed = 1, story, patch } of mutations) {

@@ -45,9 +45,7 @@ export class ChangeReceiver {
     for (let i = 0; i < message.seqs.length && session.state === 'open'; i += 1) {
       seq += message.seqs[i] as number
       const outcome = this.change(message, i, author, seq, kind, timeline, hashes?.[i])
-      // The peer sent the change, so it holds this seq. The exception is a change that may be
-      // forged (`impostor`, `lacked`): the peer may then lack the real change with that seq.
-      if (outcome !== 'impostor' && outcome !== 'lacked') peer.noteReceived(author, seq)
+      if (this.provesSeq(outcome, author, seq)) peer.noteReceived(author, seq)
       if (outcome === 'duplicate' || outcome === 'repeat' || outcome === 'past') session.counts.addDuplicate()
       if (outcome === 'repeat') session.repeats.add()
       session.signed?.note(message, i, author, outcome)
@@ -60,6 +58,14 @@ export class ChangeReceiver {
       replica.log.forget(author)
       peer.markUnknown(author)
     }
+  }
+
+  /**
+   * Whether a received change shows that its sender holds that seq. No claim may follow to say so
+   * (implied-claim.ts). The sender of a forged change may lack the real one, if that is still live.
+   */
+  private provesSeq(outcome: Outcome, author: Author, seq: Seq): boolean {
+    return outcome === 'lacked' ? author.liveAt(seq) === undefined : outcome !== 'impostor'
   }
 
   /**
