@@ -31,7 +31,8 @@ const commits = {
   '0.8.0': 'a608ae61',
   '0.9.0': '88b4aba4',
   '0.10.0': '1008c8bd',
-  '0.11.0': '4f781b68'
+  '0.11.0': '4f781b68',
+  '0.12.0': '77e16b9d'
 }
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
