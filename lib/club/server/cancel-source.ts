@@ -18,6 +18,19 @@ class Cancelled extends Error {
 /** Visitors can cause these errors at will, so each place in the code is reported once. */
 const reportedPlaces = new Set<string>()
 
+/**
+ * Whether a stream may be Node's adapter for a file or a generator. That adapter throws if its source
+ * ends in a read that a cancel has overtaken, and it cannot stop the source before that read anyway.
+ */
+export function isByteStream(stream: ReadableStream<Uint8Array>): boolean {
+  try {
+    stream.getReader({ mode: 'byob' }).releaseLock()
+    return true
+  } catch {
+    return false
+  }
+}
+
 /** Cancels a stream, which ends a pending read too. */
 export function cancelSource(reader: ReadableStreamDefaultReader<Uint8Array>): void {
   process.off('uncaughtExceptionMonitor', surviveLateWrite).on('uncaughtExceptionMonitor', surviveLateWrite)
