@@ -6,8 +6,8 @@
  */
 
 const conversion = {
-  value(this: { value: unknown }, hint: string): unknown {
-    return primitiveOf(this, hint)
+  value(this: { value: unknown }): unknown {
+    return primitiveOf(this)
   }
 }
 
@@ -20,11 +20,13 @@ export function readingOf<Value>(coherent: boolean, value: Value): { coherent: b
   return isNumeric(value) ? Object.defineProperty(reading, Symbol.toPrimitive, conversion) : reading
 }
 
-/** Implements `Symbol.toPrimitive`. As a text, or without a number, `holder` is like any object. */
-export function primitiveOf(holder: { value: unknown; toString(): string }, hint: string): unknown {
-  const value = hint === 'string' ? null : holder.value
+/** Implements `Symbol.toPrimitive`: the number, or else JSON. Node's `%s` prints this too. */
+export function primitiveOf(holder: { value: unknown }): unknown {
+  const { value } = holder
   const number = isNumeric(value) ? value.valueOf() : null
-  return typeof number === 'object' ? holder.toString() : number
+  if (typeof number !== 'object') return number
+  // A number type of the user may hold a bigint, for which `JSON.stringify` would throw.
+  return JSON.stringify(holder, (_, one: unknown) => (typeof one === 'bigint' ? `${one}` : one))
 }
 
 /** A number type of the user, such as a decimal class, counts if it defines `valueOf`. */

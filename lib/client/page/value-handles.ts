@@ -102,8 +102,8 @@ export class Value<T> extends Shown {
   }
 
   /** @internal */
-  [Symbol.toPrimitive](hint: string): unknown {
-    return primitiveOf(this, hint)
+  [Symbol.toPrimitive](): unknown {
+    return primitiveOf(this)
   }
 
   /** The value that `JSON.stringify` shows: the name and the result of `read`. */

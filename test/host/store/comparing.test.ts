@@ -1,7 +1,7 @@
 /**
  * Tests that handles and their results compare as their number, and are otherwise as they look.
  */
-import { inspect, isDeepStrictEqual } from 'node:util'
+import { format, inspect, isDeepStrictEqual } from 'node:util'
 import test from 'tape'
 import { bigint, createStore, link, type Numbers } from '../../../index.js'
 import { distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
@@ -50,8 +50,9 @@ test('treats a result like a plain object when it is printed, copied or compared
   const store = createStore({ host: 'a' })
   const [result, plain] = [store.counter('n').increment(), { coherent: true, value: 1 }]
   t.ok(isDeepStrictEqual(result, plain))
-  const views: ((one: object) => unknown)[] = [inspect, JSON.stringify, String, structuredClone, (one) => ({ ...one })]
+  const views: ((one: object) => unknown)[] = [inspect, JSON.stringify, structuredClone, (one) => ({ ...one })]
   for (const view of views) t.deepEqual(view(result), view(plain))
+  t.equal(format('%s %s %s', result, store.counter('n'), store.set('n')), '1 1 {"name":"n","coherent":true,"value":[]}')
   t.deepEqual([store.set('n'), store.register('n').write({ valueOf: 1 }), store.register('n')].map(Number), [NaN, NaN, NaN])
   t.end()
 })

@@ -61,8 +61,8 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
   }
 
   /** @internal */
-  [Symbol.toPrimitive](hint: string): unknown {
-    return primitiveOf(this, hint)
+  [Symbol.toPrimitive](): unknown {
+    return primitiveOf(this)
   }
 
   /** The value that `JSON.stringify` shows: the name and the result of `read`. */
