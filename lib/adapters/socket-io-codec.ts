@@ -11,6 +11,7 @@
  * As with the Redis adapter, the last two rows apply only between servers and clients, whose parser
  * may carry such values.
  */
+import { parseJson } from '../base/parse-json.js'
 import { Type, type Message } from './socket-io-messages.js'
 
 /** What the nulls of a text stand for, by their position among its nulls. */
@@ -45,7 +46,7 @@ function becomesNull(value: unknown, holder: object): boolean {
 }
 
 export function decode(text: string): Message {
-  const message = JSON.parse(text) as Message & { nulls?: Nulls }
+  const message = parseJson(text) as Message & { nulls?: Nulls }
   const { nulls } = message
   if (nulls === undefined && !text.includes('"~')) return message
   let nullCount = 0

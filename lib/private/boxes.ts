@@ -3,6 +3,7 @@
  *
  * Change this construction only after a fresh review: stored boxes and their names depend on it.
  */
+import { parseJson } from '../base/parse-json.js'
 import { bytesOf } from '../base/utf8.js'
 import type { Expire } from '../protocol/log/expire-time.js'
 import type { Seq } from '../protocol/log/seq-set.js'
@@ -73,7 +74,7 @@ export function boxBytesFor(contentBytes: number): number {
 /** A member's faulty program must not end the sessions of the others, so its box counts as a bad one. */
 function contentOf(clear: string): Content | null {
   try {
-    const [kind, name, part, body] = JSON.parse(clear) as unknown[]
+    const [kind, name, part, body] = parseJson(clear) as unknown[]
     return isToken(kind) && typeof name === 'string' && typeof part === 'string' ? [kind, name, part, body] : null
   } catch {
     return null

@@ -2,6 +2,7 @@
  * Works out what a schema hides in a field of an invalid row, of which it shows nothing.
  */
 import { isObject } from '../base/json.js'
+import { parseJson } from '../base/parse-json.js'
 import { keysIn, sortedText } from './element-pairs.js'
 import { isPlainObject } from './schema.js'
 
@@ -12,7 +13,7 @@ type ShowsSame = (other: unknown) => boolean
 export function knownPartOf(stored: unknown, value: unknown, showsSame: ShowsSame): unknown {
   if (!isObject(stored)) return stored
   const known = new Set([...keysIn(value), ...omittedKeys([stored], value, showsSame)])
-  return JSON.parse(sortedText(stored, known))
+  return parseJson(sortedText(stored, known))
 }
 
 /** The keys of the old values that the new value lacks, although the schema knows them. It asks the schema about each. */

@@ -1,6 +1,7 @@
 /**
  * Tracks the registers of one row, and merges them. It keeps none of the row's text.
  */
+import { parseJson } from '../base/parse-json.js'
 import { hasShortEdits } from './edit-expiry.js'
 import { fieldName, idDigits, isPosition, isReserved, movedField, placedField } from './format.js'
 import type { RowNaming, Sorting } from './row-naming.js'
@@ -104,7 +105,7 @@ export class StoredRow implements Sorting {
   #read(name: string): unknown {
     const text = this.port.textOf(name)
     this.chars += text?.length ?? 0
-    return text === null ? undefined : JSON.parse(text)
+    return text === null ? undefined : parseJson(text)
   }
 }
 

@@ -6,6 +6,7 @@
 import { BoundedMap } from '../base/bounded-map.js'
 import { shown } from '../base/errors.js'
 import { exceeds } from '../base/json.js'
+import { parseJson } from '../base/parse-json.js'
 import { warn } from '../base/warn.js'
 import type { Doubt } from './update-planner.js'
 import { fieldName } from './format.js'
@@ -36,7 +37,7 @@ export class WriteWarnings {
     const text = port.textOf(name)
     const isOfThisRun = port.stampOf(name) >= this.#firstStamp && port.writersOf(name).includes(port.host)
     const isBlank = key?.trim() === ''
-    const isDropped = text === null ? isBlank : (isOfThisRun || isBlank) && differs(insert, JSON.parse(text))
+    const isDropped = text === null ? isBlank : (isOfThisRun || isBlank) && differs(insert, parseJson(text))
     if (!isDropped) return
     const problem = `was not inserted, because a ${text === null ? 'deleted' : 'different'} row has its key ${shown(key)}`
     this.#warn('key', prefix, `${problem}. Give each row a key of its own, or call update`)

@@ -4,6 +4,7 @@
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as wait } from 'node:timers/promises'
 import { urlToHttpOptions } from 'node:url'
+import { parseJson } from '../../lib/base/parse-json.js'
 import { http, https } from '../../lib/transport/lazy-builtins.js'
 import { withoutSecrets } from '../../lib/transport/address-secrets.js'
 import { repeatMs, startAgainMs, startMs, unheardMs } from './limits.js'
@@ -143,7 +144,7 @@ export class HostClient {
       response.setTimeout(patienceMs, silent)
       try {
         for await (const { event, data, id: next } of eventsOf(response)) {
-          if (event !== undefined && data !== undefined) yield { event, data: JSON.parse(data) as unknown }
+          if (event !== undefined && data !== undefined) yield { event, data: parseJson(data) as unknown }
           id = next ?? id
         }
       } catch (error) {
@@ -356,7 +357,7 @@ function urlOf(text: string): URL {
 
 function textAsJson(text: string): unknown {
   try {
-    return JSON.parse(text)
+    return parseJson(text)
   } catch {
     return undefined
   }

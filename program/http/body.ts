@@ -2,6 +2,7 @@
  * Reads the JSON body of a request. Checks size, depth and charset, and refuses rounded numbers.
  */
 import type { IncomingMessage } from 'node:http'
+import { parseJson } from '../../lib/base/parse-json.js'
 import { isDeeper } from '../../lib/protocol/wire/json-depth.js'
 import { requestBytesMax, requestDepthMax } from '../common/limits.js'
 import { roundedIn } from '../common/parse-number.js'
@@ -55,7 +56,7 @@ function textOf(bytes: Buffer, type: string): string {
 function parsed(text: string): unknown {
   let value: unknown
   try {
-    value = JSON.parse(text)
+    value = parseJson(text)
   } catch {
     throw new Refusal(400, 'the body is not JSON; nothing was changed.')
   }

@@ -4,6 +4,7 @@
  * Each page has one record, and holds the Web Lock of that record. A record with a free lock was
  * left by a closed page. The page that gets this lock adopts the writes.
  */
+import { parseJson } from '../../base/parse-json.js'
 import type { Time } from '../../base/time.js'
 import { isEdit, type Pending, type Write } from './pending-writes.js'
 import { uniqueName, type Db, type DbStore, type Scope } from './globals.js'
@@ -64,7 +65,7 @@ export class KeptWrites {
       const { result = '[]' } = await this.#transact((store) => store.get(key))
       if (this.isClosed) return
       this.#keys.push(key)
-      const writes = (JSON.parse(result as string) as Stored[]).map(({ edit, ...one }) => ({ ...one, write: edit ?? one.write }))
+      const writes = (parseJson(result as string) as Stored[]).map(({ edit, ...one }) => ({ ...one, write: edit ?? one.write }))
       this.#states.push(unsentOf(writes))
       onAdopt(writes)
     }

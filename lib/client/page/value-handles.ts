@@ -8,6 +8,7 @@ import { isObject, textOf, type Json } from '../../base/json.js'
 import { Shown } from '../../base/inspectable.js'
 import { runUnnested } from '../../base/non-reentrant.js'
 import { checkKeys } from '../../base/check-keys.js'
+import { parseJson } from '../../base/parse-json.js'
 import { primitiveOf, readingOf } from '../../base/reading.js'
 import { checkName } from './argument-checks.js'
 import type { PendingWriteIndex, Write } from './pending-writes.js'
@@ -330,6 +331,6 @@ function expiryIn(options: WriteOptions | undefined): { expire: Expiry } | undef
 /** Returns a copy of a JSON value. Throws `ERR_OPTION` for any other value. */
 export function copyOf(value: unknown): Json {
   const text = textOf(value, valueBytesMax, depthMax)
-  if (text !== undefined) return JSON.parse(text) as Json
+  if (text !== undefined) return parseJson(text) as Json
   throw wrongOption('a value', `plain JSON (no undefined, Date or NaN in it) of at most ${valueBytesMax} bytes`, value)
 }

@@ -1,6 +1,7 @@
 /**
  * Syncs the rooms of two visible tabs, over a channel that only these two hear.
  */
+import { parseJson } from '../../base/parse-json.js'
 import { ignore, type Source, type SourceCallback } from '../../base/pull.js'
 import { pump } from '../../base/pump.js'
 import type { RoomsPeer } from '../../rooms/port/peer.js'
@@ -22,7 +23,7 @@ export class SiblingLink {
   #openRead: SourceCallback<unknown> | null = null
 
   constructor(private readonly context: GroupsContext, private readonly journal: HeldJournal, name: string) {
-    this.#channel = context.device.channel(name, (text) => (text === bye ? this.end() : this.#receive(JSON.parse(text))))
+    this.#channel = context.device.channel(name, (text) => (text === bye ? this.end() : this.#receive(parseJson(text))))
   }
 
   /** The called tab begins. The caller follows at the first frame. */

@@ -5,6 +5,7 @@ import { PacketOutbox, type PendingPacket } from './outbox.js'
 import { misuse } from '../../base/errors.js'
 import { flawIn, textOf, type Json } from '../../base/json.js'
 import type { Limits } from '../../base/limits.js'
+import { parseJson } from '../../base/parse-json.js'
 import { bytesOf } from '../../base/utf8.js'
 import type { Packet } from '../../protocol/wire/message.js'
 
@@ -38,7 +39,7 @@ export class PacketQueues {
     const { packetBytesMax, depthMax } = this.limits
     const text = textOf(packet, packetBytesMax, depthMax)
     if (text === undefined) throw misuse(flawIn(packet, 'packet', packetBytesMax, depthMax, 'packetBytesMax'))
-    const copy = JSON.parse(text) as Json
+    const copy = parseJson(text) as Json
     return { packet: copy, frame: { m: copy, ...fields }, bytes: bytesOf(text) }
   }
 

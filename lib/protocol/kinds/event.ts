@@ -11,6 +11,7 @@
  * rules.
  */
 import type { Json } from '../../base/json.js'
+import { parseJson } from '../../base/parse-json.js'
 import { TextKind } from './json-body.js'
 
 /** The kind of all events on the wire. */
@@ -32,7 +33,7 @@ export class EventKind extends TextKind {
 
 /** The arguments of an event; each call returns a new copy. */
 export function argsOf(kept: unknown): Json[] {
-  return JSON.parse(kept as string) as Json[]
+  return parseJson(kept as string) as Json[]
 }
 
 /** The event number in a part; null if the part is not a valid number. */

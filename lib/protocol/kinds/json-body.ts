@@ -8,6 +8,7 @@
  */
 import { exceeds, textOf } from '../../base/json.js'
 import type { Json } from '../../base/json.js'
+import { parseJson } from '../../base/parse-json.js'
 import { bytesOf, memoryOf } from '../../base/utf8.js'
 import type { Kind } from './kind.js'
 
@@ -25,7 +26,7 @@ export class TextKind implements Kind {
   }
 
   encode(kept: unknown): Json {
-    return JSON.parse(kept as string) as Json
+    return parseJson(kept as string) as Json
   }
 
   encodeText(kept: unknown): string {

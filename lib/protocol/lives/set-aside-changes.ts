@@ -6,6 +6,7 @@
  * back (clock-setback.ts). They are removed once it is trusted.
  */
 import { LazyMap, LazySet } from '../../base/lazy.js'
+import { parseJson } from '../../base/parse-json.js'
 import { CounterKind } from '../kinds/counter.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
@@ -130,7 +131,7 @@ export class SetAsideChanges {
 
   #takeIfEarly(key: string, value: string): Dropped[] {
     const replica = this.#replica
-    const [overAt, known, expire, body, rest = body] = JSON.parse(value) as Content
+    const [overAt, known, expire, body, rest = body] = parseJson(value) as Content
     if (!replica.clockSetback.isEarly(replica.clock(), overAt)) return []
     const [kindName, text, part, id, seq] = JSON.parse(key.slice(1)) as AsideKey
     const [kind, author] = [replica.kind(kindName), replica.log.meet(id) as Author]

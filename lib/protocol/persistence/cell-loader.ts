@@ -2,6 +2,7 @@
  * Puts cells into the log while their journal entries are read (entries.ts).
  */
 import { GossipError, shown } from '../../base/errors.js'
+import { parseJson } from '../../base/parse-json.js'
 import { numberIn } from '../kinds/json-body.js'
 import type { Kind } from '../kinds/kind.js'
 import type { Author } from '../log/author.js'
@@ -148,7 +149,7 @@ export function readCell(value: string): StoredCell {
     const [seq, plus, minus] = [Number(value.slice(1, end)), Number(value.slice(from, comma)), Number(value.slice(comma + 1, -2))]
     if (!Number.isNaN(seq + plus + minus)) return [seq, null, [plus, minus]]
   }
-  return JSON.parse(value) as StoredCell
+  return parseJson(value) as StoredCell
 }
 
 function invalidCellError(kind: string, text: string): GossipError {

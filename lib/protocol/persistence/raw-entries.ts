@@ -3,6 +3,7 @@
  *
  * It decodes no value, so it needs neither the store's options nor its keys.
  */
+import { parseJson } from '../../base/parse-json.js'
 import { eventKind } from '../kinds/event.js'
 import type { TimelineJson } from '../lives/timeline.js'
 import type { Expire } from '../log/expire-time.js'
@@ -87,7 +88,7 @@ function cellsOf(entries: Entries): RawCell[] {
   for (const [key, value] of [...entries, ...entriesToRedo(ofLetter(entries, 'x'))]) {
     if (key[0] !== 'c' || value === null) continue
     const [kind, text, part, author] = JSON.parse(key.slice(1)) as [string, string, string, string]
-    const [seq, expire, body, ...more] = JSON.parse(value) as [Seq, Expire, unknown, ...unknown[]]
+    const [seq, expire, body, ...more] = parseJson(value) as [Seq, Expire, unknown, ...unknown[]]
     if (seq <= (cells.get(key)?.seq ?? 0)) continue
     const arrival = typeof more[0] === 'number' ? more[0] : 0
     const sealed = more.at(-1)

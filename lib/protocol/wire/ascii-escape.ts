@@ -11,6 +11,7 @@
 import { fromBase64, toBase64 } from '../../base/base64.js'
 import { overLimit } from '../../base/connection-failures.js'
 import { encoder, isObject } from '../../base/json.js'
+import { parseJson } from '../../base/parse-json.js'
 import { must } from './checks.js'
 import { isDeeper } from './json-depth.js'
 import type { Frame } from './message.js'
@@ -47,7 +48,7 @@ export function escapeBeyondAscii(json: string): string {
   return json.replace(/[\x80-\uffff]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
 }
 
-/** Returns the frame itself if all its strings and keys are ASCII, and else packs it. */
+/** Returns the frame itself if it is all ASCII and no key needs an escape, and else packs it. */
 export function asAscii(frame: Frame): Frame {
   return isAscii(frame) ? frame : pack(frame) as unknown as Frame
 }
@@ -63,7 +64,7 @@ export function unpack(frame: { ascii: unknown }, frameDepthMax: number): unknow
   must(typeof ascii === 'string', 'ascii')
   try {
     const bytes = fromBase64(ascii)
-    if (!isDeeper(bytes, frameDepthMax)) return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes))
+    if (!isDeeper(bytes, frameDepthMax)) return parseJson(new TextDecoder('utf-8', { fatal: true }).decode(bytes))
   } catch {
     must(false, 'ascii')
   }
@@ -74,8 +75,13 @@ export function pack(frame: unknown): { ascii: string } {
   return { ascii: toBase64(encoder.encode(JSON.stringify(frame))) }
 }
 
+/** Another codec's `JSON.parse` can misread a key that needs an escape; see parse-json.ts. */
+function isPlainKey(key: string): boolean {
+  return !/[\0-\x1f"\\\x80-\uffff]/.test(key)
+}
+
 function isAscii(value: unknown): boolean {
   if (typeof value === 'string') return !beyondAscii.test(value)
   if (Array.isArray(value)) return value.every(isAscii)
-  return !isObject(value) || (Object.keys(value).every(isAscii) && Object.values(value).every(isAscii))
+  return !isObject(value) || (Object.keys(value).every(isPlainKey) && Object.values(value).every(isAscii))
 }

@@ -5,13 +5,14 @@
  * such a frame. `parseBodies` makes it an ordinary one before a user can see it.
  */
 import { isObject, type Json } from '../../base/json.js'
+import { parseJson } from '../../base/parse-json.js'
 
 /** A JSON array as text. */
 class UnparsedJson {
   constructor(readonly text: string) {}
 
   toJSON(): Json {
-    return JSON.parse(this.text) as Json
+    return parseJson(this.text) as Json
   }
 }
 

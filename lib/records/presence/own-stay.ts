@@ -9,6 +9,7 @@
  */
 import { GossipError, isGossipError, shown } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
+import { parseJson } from '../../base/parse-json.js'
 import { ignore } from '../../base/pull.js'
 import { warn } from '../../base/warn.js'
 import type { BasicStore, Port } from '../port.js'
@@ -93,7 +94,7 @@ export class OwnStay {
     if (this.#isOwed) return
     this.#isNameNew = false
     const expire = this.port.clock() + lifeMs
-    this.#tryWrite(call.store, () => call.store.register(this.name).write(JSON.parse(call.text) as Json, { expire }))
+    this.#tryWrite(call.store, () => call.store.register(this.name).write(parseJson(call.text) as Json, { expire }))
   }
 
   get #canBeat(): boolean {

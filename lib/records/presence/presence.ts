@@ -5,6 +5,7 @@ import { misuse } from '../../base/errors.js'
 import { Shown } from '../../base/inspectable.js'
 import { flawIn, textOf } from '../../base/json.js'
 import { call, check } from '../../base/option-rules.js'
+import { parseJson } from '../../base/parse-json.js'
 import { ignore } from '../../base/pull.js'
 import { keepWith } from '../handle-cache.js'
 import { portOf, type BasicStore } from '../port.js'
@@ -73,7 +74,7 @@ export class Presence<Who, Input = Who> extends Shown {
     if (entries === this.entries) return
     this.entries = entries
     this.list = Object.freeze(entries.flatMap(([name, text]) => {
-      const result = validate(this.schema, JSON.parse(text))
+      const result = validate(this.schema, parseJson(text))
       return result.issues ? [] : [[name, result.value as Who] as const]
     }))
     keepWith(this.list, this)

@@ -7,6 +7,7 @@ import type { Json } from '../../../base/json.js'
 import { registers, RegisterWrite, type RegisterKind } from '../../../protocol/kinds/register.js'
 import type { Expire } from '../../../protocol/log/expire-time.js'
 import { call, checkOptions } from '../../../base/option-rules.js'
+import { parseJson } from '../../../base/parse-json.js'
 import { readingOf } from '../../../base/reading.js'
 import type { StoreKind } from '../added-kinds.js'
 import type { BasicStore } from '../basic-store.js'
@@ -55,7 +56,7 @@ export class Register<T = Json> extends Handle<RegisterKind, T | undefined> {
    */
   get value(): T | undefined {
     const { text } = this
-    return text === null ? undefined : this.guarded(JSON.parse(text) as Json)
+    return text === null ? undefined : this.guarded(parseJson(text) as Json)
   }
 
   /**
