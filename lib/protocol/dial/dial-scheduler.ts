@@ -262,6 +262,16 @@ export class DialScheduler {
     this.dialledByNode(now)
     const { uri, resolved } = link
     if (resolved !== null) this.#resolved.record(resolved)
+    const isGone = uri !== null && resolved !== null && this.#resolved.isShared(resolved) &&
+      target.isMissingAt(uri, ownRechecksMax)
+    if (!isGone) return this.#reachedItself(target, link, error, now)
+    // This node's own answer now counts like another host's.
+    this.targets.releaseAddress(target, uri, now)
+    this.#retryOrRemove(target, now)
+  }
+
+  /** Schedules the next dial of a target whose last dial has reached this node. */
+  #reachedItself(target: Target, { uri, resolved }: Link, error: Error | null, now: number): void {
     // The other hosts at a name or a balancer must still be tried. They show whether the host is gone.
     if (target.host !== null && resolved !== null && (target.resolvedCount > 1 || this.#resolved.isShared(resolved)))
       return this.backOff(target, error, now, selfDialsMax)

@@ -95,6 +95,11 @@ export class Target {
     return Math.min(...[...this.uris].map((uri) => this.#selfDials.get(uri) ?? 0))
   }
 
+  /** Whether the kept host has been sought for so many rounds at a user's address, and at all its others. */
+  isMissingAt(uri: string, rounds: number): boolean {
+    return this.host !== null && !this.hasLeft && this.uris.has(uri) && this.backoff.failures >= rounds * this.addresses.length
+  }
+
   /** Records the host that has answered. A seeker becomes the target of that host. */
   identify(host: string): void {
     this.host = host

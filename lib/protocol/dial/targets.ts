@@ -123,6 +123,12 @@ export class Targets {
     else known.uris.add(uri)
   }
 
+  /** Takes a user's address from a target. Unless another target has it, it is dialled as if no host had answered yet. */
+  releaseAddress(target: Target, uri: string, now: number): void {
+    target.removeAddress(uri)
+    if (this.at([uri]) === undefined) this.add(null, [uri], now)
+  }
+
   #create(host: string | null, uris: readonly string[], dialAt: number): Target {
     const target = new Target(host, uris, new Backoff(this.dial.limits, this.dial.random), dialAt)
     this.all.add(target)
