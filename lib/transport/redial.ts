@@ -1,6 +1,6 @@
 /**
- * Keeps one link to one address, for a `SmallNode` or for rooms. Dials again, with backoff, whenever
- * the link is lost. A `GossipNode` uses `protocol/dial` instead.
+ * Keeps one link to one address, for a `RedialledLink` or for rooms. Dials again, with backoff,
+ * whenever the link is lost. A `GossipNode` uses `protocol/dial` instead.
  */
 import { Backoff } from '../protocol/dial/backoff.js'
 import { withoutUserAndQuery } from '../base/redact-address.js'
@@ -12,7 +12,7 @@ import type { Duplex } from '../base/pull.js'
 import type { Time } from '../base/time.js'
 import { warn } from '../base/warn.js'
 import type { Connection } from './connection.js'
-import { pipeFrames } from '../protocol/wire/pipe.js'
+import { pipeFrames, type FrameStream } from '../protocol/wire/pipe.js'
 
 /** A sync is stalled after this many links in a row have ended without progress. */
 const fruitlessMax = 2
@@ -40,6 +40,8 @@ export type RedialOwner<Link> = {
   /** For the jitter of the backoff. Default: `Math.random`. */
   readonly random?: (() => number) | undefined
   readonly dial: Dial
+  /** Joins a link and its connection. Default: `pipeFrames`. */
+  readonly pipe?: (stream: FrameStream, connection: Connection, limits: Limits) => void
   /** Creates the link for a new connection. If it throws, the dial counts as failed. */
   open(onEnd: (error: Error | null) => void): Link
   /** Called before each backoff. It must not throw. */
@@ -139,7 +141,7 @@ export class Redial<Link extends DialledLink> {
   }
 
   #open(connection: Connection): void {
-    const { owner, owner: { time, limits }, link: before } = this
+    const { owner, owner: { time, limits, pipe = pipeFrames }, link: before } = this
     if (this.#isStopped && !this.#isFinishing) return connection.destroy()
     const openedAt = time.now()
     const link: Link = this.link = owner.open((error) => {
@@ -152,7 +154,7 @@ export class Redial<Link extends DialledLink> {
     })
     before?.end()
     this.#checkAfter(limits.pingMs)
-    pipeFrames(link.stream, connection, limits)
+    pipe(link.stream, connection, limits)
   }
 
   /** Counts a link that has ended. A short one says nothing about the line, because the peer may have refused it. */

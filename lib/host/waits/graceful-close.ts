@@ -68,7 +68,7 @@ export function hasWrites({ log, own }: Replica, peers: Iterable<Peer | null | u
  * 4. A host with several sessions has the writes if one of those sessions has shown that.
  */
 export class GracefulClose {
-  #dials: LastDials | null = null
+  readonly #dials: LastDials[] = []
   #isOverdue = false
   #matters: Counts = isLasting
   #isHandedOver: (() => boolean) | null = null
@@ -110,17 +110,17 @@ export class GracefulClose {
 
   /** Lets a node's last dials finish. Call it before `begin`, and `review` when a dial has failed. */
   waitForDials(dials: LastDials): void {
-    this.#dials = dials
+    this.#dials.push(dials)
   }
 
   /** Aborts the last dials. */
   stopDials(): void {
-    this.#dials?.stop()
+    for (const dials of this.#dials) dials.stop()
   }
 
   /** Whether a last dial may still `add` its session. */
   get canAdd(): boolean {
-    return this.#dials !== null && this.waiting !== null
+    return this.#dials.length > 0 && this.waiting !== null
   }
 
   add(session: Session): void {
@@ -174,7 +174,7 @@ export class GracefulClose {
       if (canClose(session) && waiting.delete(session)) this.#close(session)
       else if (session.state === 'open' && session.sender.owesAck) this.#pollLater()
     }
-    if (waiting.size === 0 && (this.#isOverdue || this.#dials?.isUnderWay() !== true)) this.#finish()
+    if (waiting.size === 0 && (this.#isOverdue || !this.#dials.some((one) => one.isUnderWay()))) this.#finish()
   }
 
   #pollLater(): void {
@@ -206,9 +206,9 @@ export class GracefulClose {
       holders: [...peers.values(), this.replica.sessions.bestGone].filter((peer) => !this.#dropping.has(peer)),
       matters: this.#matters,
       causeOf: (host) => this.#causeOf(host),
-      failureOf: (host) => this.#dials?.failureOf(host)
+      failureOf: (host) => this.#dials.map((one) => one.failureOf(host)).find(Boolean)
     })
-    this.#dials?.stop()
+    this.stopDials()
   }
 
   #causeOf(host: string): string {

@@ -1,0 +1,131 @@
+/**
+ * Keeps a host connected to one peer, for a `SmallNode` or for `stayConnected`. `Redial` does the
+ * dialling. This adds what the host's waits need:
+ *
+ * 1. The peer is expected from the start: under the link's `id` until a host has answered, and then
+ *    under that host's name. So `ready` and `settled` wait across redials, and a lost write is reported.
+ * 2. The host's `close` stops the dialling, after a last dial if the peer lacks local writes.
+ */
+import type { Core } from '../../host/core/core.js'
+import { sessionOptions, type StreamOptions } from '../../host/core/options.js'
+import { needsLastDial } from '../../host/waits/graceful-close.js'
+import type { Session } from '../../protocol/sync/session.js'
+import { Redial, type DialledLink, type RedialOwner } from '../../transport/redial.js'
+import { probe } from '../browser/link-probe.js'
+
+type SessionLink = DialledLink & { readonly session: Session }
+
+export type LinkOwner = Pick<RedialOwner<SessionLink>, 'dial' | 'pipe' | 'wait'> & {
+  readonly options?: Omit<StreamOptions, 'id' | 'expected' | 'onEnd'>
+  onConnect?(host: string): void
+  /** A session has ended. `host` is undefined unless `onConnect` was called for it. */
+  onEnd(stream: object, host: string | undefined, error: Error | null): void
+}
+
+/** The links of each host. Several may lead to the same peer. */
+const linksOf = /* @__PURE__ */ new WeakMap<Core, Set<RedialledLink>>()
+
+export class RedialledLink {
+  readonly redial: Redial<SessionLink>
+  /** The host that last answered; until then, the `id`. */
+  #whom: string
+  /** The latest session that `onConnect` was called for. */
+  #greeted: Session | undefined
+  readonly #all: Set<RedialledLink>
+  readonly #detach: () => void
+
+  constructor(private readonly core: Core, private readonly id: string, private readonly owner: LinkOwner) {
+    this.#whom = id
+    this.#all = linksOf.get(core) ?? new Set()
+    linksOf.set(core, this.#all.add(this))
+    this.redial = new Redial(id, {
+      ...owner,
+      time: core.time,
+      limits: core.limits,
+      open: (onEnd) => this.#open(onEnd),
+      wait: (wait) => {
+        if (wait.error !== null) core.lastFailure.note(wait.error, id)
+        owner.wait(wait)
+      }
+    })
+    this.#detach = core.attach({
+      notify: (event, ..._) => {
+        if (event === 'connect') this.#onConnect()
+      },
+      close: () => this.#finish()
+    })
+  }
+
+  begin(): void {
+    this.redial.begin()
+    // This comes last, because it may emit `incoherent`, and a listener may then close the host.
+    this.core.expectPeer(this.id)
+  }
+
+  /** Closes the link, stops dialling, and stops expecting the peer. */
+  stop(): void {
+    if (!this.#all.delete(this)) return
+    this.#detach()
+    this.redial.stop()
+    this.redial.link?.session.close()
+    if (!this.#isShared(this.#whom)) this.core.forgetPeer(this.#whom)
+  }
+
+  #finish(): void {
+    const { redial, core: { replica, gracefulClose } } = this
+    let isUnderWay = redial.link === null && needsLastDial(replica, this.#whom, redial.isDialling)
+    if (!isUnderWay) redial.stop()
+    else {
+      void redial.finish().then(() => {
+        isUnderWay = false
+        gracefulClose?.review()
+      })
+    }
+    gracefulClose?.waitForDials({
+      isUnderWay: () => isUnderWay,
+      failureOf: (whom) => (whom === this.#whom ? redial.lastError : undefined),
+      stop: () => redial.stop()
+    })
+  }
+
+  #open(onEnd: (error: Error | null) => void): SessionLink {
+    const { core, core: { time }, id, owner } = this
+    const { session, stream } = core.streams.beginLink(sessionOptions({ ...owner.options, id, expected: false }), {
+      onEnd: (error) => {
+        const { peer } = session
+        // An `id` may be the peer's own name, which the close must still wait for.
+        if (peer !== null && peer.host !== id && !this.#isShared(id)) core.gracefulClose?.forget(id)
+        owner.onEnd(stream, session.isHidden ? undefined : peer?.host, error)
+        onEnd(error)
+      }
+    })
+    return {
+      session,
+      stream,
+      isLost: () => session.heartbeat.isLost,
+      hasAdvanced: () => (session.peer === null ? null : session.synced || session.counts.hasCarried),
+      probe: () => {
+        session.tick(time.now())
+        if (session.state === 'open' && !session.heartbeat.isLost) probe(session, time)
+      },
+      end: () => session.end(null)
+    }
+  }
+
+  /** Call when any peer has identified itself. */
+  #onConnect(): void {
+    const session = this.redial.link?.session
+    if (session?.peer == null || session.isHidden || session === this.#greeted) return
+    const [before, { host }] = [this.#whom, session.peer]
+    this.#greeted = session
+    this.#whom = host
+    this.core.expectPeer(host)
+    if (before !== host && !this.#isShared(before)) this.core.forgetPeer(before)
+    this.owner.onConnect?.(host)
+  }
+
+  /** Whether another link waits for this host or `id`. */
+  #isShared(whom: string): boolean {
+    return [...this.#all].some((link) => link !== this && link.#whom === whom)
+  }
+}

@@ -1,0 +1,275 @@
+/**
+ * Tests `stayConnected` in virtual time, through a codec of another package.
+ */
+import { setImmediate as turn } from 'node:timers/promises'
+import json from 'pull-json-doubleline'
+import pull from 'pull-stream'
+import test, { type Test } from 'tape'
+import { createStore, type Duplex, type Source, type Store } from '../../../index.js'
+import { createNode } from '../../../lib/entries/node.js'
+import { replicate, stayConnected, type StayConnectedOptions } from '../../../lib/entries/stream.js'
+import type { Connection } from '../../../lib/transport/connection.js'
+import { joined } from '../../../lib/transport/memory-pipe.js'
+import { Clock } from '../../support/clock.js'
+import { codeOf } from '../../support/thrown.js'
+import { warningsIn } from '../../support/warnings.js'
+
+type Bytes = Duplex<Uint8Array, Uint8Array | string>
+
+function pipe(bytes: Bytes, stream: Duplex<unknown, unknown>): void {
+  const text = pull.map((chunk: Uint8Array) => Buffer.from(chunk).toString())
+  stream.sink(json.parse()(text(bytes.source)))
+  bytes.sink(json.stringify()(stream.source))
+}
+
+/** A client, and a server that can be absent or frozen. */
+class Pair {
+  readonly clock = new Clock()
+  readonly client = createStore({ host: 'client', time: this.clock })
+  readonly warnings: string[]
+  /** The client's connections that were not destroyed. */
+  readonly open = new Set<Connection>()
+  server = createStore({ host: 'server', time: this.clock })
+  state: 'up' | 'absent' | 'frozen' = 'up'
+  dials = 0
+
+  constructor(t: Test) {
+    this.warnings = warningsIn(t)
+  }
+
+  readonly dial = (): Connection | Promise<Connection> => {
+    this.dials += 1
+    if (this.state === 'absent') return Promise.reject(Object.assign(new Error('refused'), { code: 'ECONNREFUSED' }))
+    const [near, far] = joined()
+    if (this.state === 'up') pipe(far, this.server.createStream({ onEnd: () => {} }))
+    this.open.add(near)
+    return { ...near, destroy: () => void (this.open.delete(near) && near.destroy()) }
+  }
+
+  connect(options: StayConnectedOptions = {}): () => void {
+    return stayConnected(this.client, this.dial, { pipe, ...options })
+  }
+
+  /** Ends the server. A new one, without data, answers once `state` is `up` again. */
+  async kill(host = 'server'): Promise<void> {
+    this.state = 'absent'
+    void this.server.close()
+    this.server = createStore({ host, time: this.clock })
+    await this.pass(2_000)
+  }
+
+  async pass(ms: number): Promise<void> {
+    for (let step = 0; step < 200; step += 1) {
+      await turn()
+      this.clock.run(ms / 200)
+    }
+  }
+
+  async isDone(promise: Promise<unknown>, ms: number): Promise<boolean> {
+    let isDone = false
+    void promise.then(() => (isDone = true), () => {})
+    await this.pass(ms)
+    return isDone
+  }
+}
+
+const callsOf = (store: Store): number => store.counter('calls').value
+
+test('ready and settled wait across redials, also for a server that returns under another name', async (t) => {
+  const pair = new Pair(t)
+  pair.state = 'absent'
+  pair.connect()
+  const ready = pair.client.ready()
+  t.notOk(await pair.isDone(ready, 1_000))
+  pair.state = 'up'
+  t.ok(await pair.isDone(ready, 5_000))
+  await pair.kill('successor')
+  t.notOk(pair.client.counter('calls').increment().coherent)
+  const settled = pair.client.settled()
+  t.notOk(await pair.isDone(settled, 1_000))
+  pair.state = 'up'
+  t.ok(await pair.isDone(settled, 40_000))
+  t.deepEqual([await settled, callsOf(pair.server), pair.client.coherent], [['successor'], 1, true])
+})
+
+test('backs off, and warns once after eight dials, when no server answers', async (t) => {
+  const pair = new Pair(t)
+  pair.state = 'absent'
+  pair.connect()
+  await pair.pass(100)
+  t.deepEqual(pair.warnings, [])
+  await pair.pass(600_000)
+  t.ok(pair.dials > 8 && pair.dials < 100, `${pair.dials} dials in ten minutes`)
+  t.equal(pair.warnings.length, 1)
+  t.match(pair.warnings.join(), /client has no link to the server: .*refused/)
+})
+
+test('calls onBackoff instead of warning, and goes on when it throws', async (t) => {
+  const pair = new Pair(t)
+  const [codes, thrown]: [unknown[], unknown[]] = [[], []]
+  pair.client.on('error', (error) => thrown.push(error))
+  pair.state = 'absent'
+  pair.connect({
+    onBackoff: ({ error }) => {
+      codes.push(error?.code)
+      throw new Error('listener')
+    }
+  })
+  await pair.pass(120_000)
+  t.deepEqual([[...new Set(codes)], codes.length, thrown.length, pair.warnings], [['ERR_RESET'], pair.dials, pair.dials, []])
+})
+
+test("warns immediately, and dials again, when the user's code fails", async (t) => {
+  const fail = (_?: unknown): never => {
+    throw new Error('boom')
+  }
+  const mistakes: [RegExp, (pair: Pair) => unknown][] = [
+    [/boom/, (pair) => pair.connect({ pipe: fail })],
+    [/boom/, (pair) => pair.connect({ pipe: () => Promise.resolve().then(fail) })],
+    [/boom/, (pair) => stayConnected(pair.client, () => fail(pair.dials += 1))],
+    [/the stream must be/, (pair) => stayConnected(pair.client, () => void (pair.dials += 1) as never)]
+  ]
+  for (const [expected, begin] of mistakes) {
+    const pair = new Pair(t)
+    begin(pair)
+    await pair.pass(1)
+    t.match(pair.warnings.join(), expected)
+    await pair.pass(2_000)
+    t.deepEqual([pair.dials > 1, pair.warnings.length], [true, 1])
+  }
+})
+
+test('replaces a frozen connection, and destroys every connection after close', async (t) => {
+  const pair = new Pair(t)
+  pair.state = 'frozen'
+  pair.connect()
+  await pair.pass(60_000)
+  t.ok(pair.dials > 2 && pair.open.size <= 2)
+  t.ok(await pair.isDone(pair.client.close(), 4_000))
+  const { dials } = pair
+  await pair.pass(120_000)
+  t.deepEqual([pair.dials, pair.open.size], [dials, 0])
+})
+
+test('keeps a connection whose frame arrives slowly', async (t) => {
+  const pair = new Pair(t)
+  pair.server.register('text').write('x'.repeat(10_000))
+  stayConnected(pair.client, async () => {
+    const near = await pair.dial()
+    let rest: Uint8Array = new Uint8Array()
+    const source: Source<Uint8Array> = (abort, cb) => {
+      if (abort || rest.length === 0)
+        return near.source(abort, (end, bytes) => (end ? cb(end) : source(null, (rest = bytes as Uint8Array) && cb)))
+      const piece = rest.subarray(0, 250)
+      rest = rest.subarray(250)
+      pair.clock.after(1_000, () => cb(null, piece))
+    }
+    return { ...near, source }
+  }, { pipe })
+  t.ok(await pair.isDone(pair.client.ready(), 70_000))
+  t.equal(pair.dials, 1)
+})
+
+test('gives up a dial that hangs, and closes a connection that opens too late', async (t) => {
+  const pair = new Pair(t)
+  const signals: AbortSignal[] = []
+  stayConnected(pair.client, (signal) => {
+    signals.push(signal)
+    return new Promise<Connection>((resolve) => pair.clock.after(11_000, () => resolve(pair.dial())))
+  })
+  await pair.pass(12_000)
+  t.deepEqual([signals.map(({ aborted }) => aborted), pair.dials, pair.open.size], [[true, false], 1, 0])
+})
+
+test('close dials once more for a write, also beside a node or before the first dial', async (t) => {
+  for (const way of ['store', 'node', 'at once']) {
+    const pair = new Pair(t)
+    const options = { host: 'client', time: pair.clock, limits: { backoffMsMin: 2e9, backoffMsMax: 2e9 } }
+    const node = way === 'node' ? createNode(options) : null
+    const store = node?.store ?? createStore(options)
+    stayConnected(store, pair.dial, { pipe })
+    if (way !== 'at once') {
+      await pair.pass(1_000)
+      await pair.kill()
+      pair.state = 'up'
+    }
+    store.counter('calls').increment()
+    t.ok(await pair.isDone(node === null ? store.close() : node.close(), 2_000))
+    t.deepEqual([callsOf(pair.server), pair.warnings], [1, []], way)
+  }
+})
+
+test('close reports a lost write, whether or not the id is the name of the peer', async (t) => {
+  for (const id of [undefined, 'server']) {
+    for (const state of ['never met', 'gone', 'frozen']) {
+      const pair = new Pair(t)
+      const frozen = createStore({ host: 'server', time: pair.clock })
+      let isFrozen = false
+      if (state === 'never met') pair.state = 'absent'
+      stayConnected(
+        pair.client,
+        state !== 'frozen' ? pair.dial : () => {
+          const [near, far] = joined()
+          pipe(
+            { ...far, source: (abort, cb) => far.source(abort, (...answer) => isFrozen || cb(...answer)) },
+            frozen.createStream()
+          )
+          return near
+        },
+        { id, pipe }
+      )
+      await pair.pass(1_000)
+      if (state === 'gone') await pair.kill()
+      isFrozen = true
+      pair.client.counter('calls').increment()
+      t.ok(await pair.isDone(pair.client.close(), 4_000))
+      t.match(pair.warnings.join(), /closed before peer "(the )?server" confirmed/, `${id}, ${state}`)
+    }
+  }
+})
+
+test('stops expecting a peer when its last link is stopped', async (t) => {
+  const pair = new Pair(t)
+  const [first, second] = [pair.connect(), pair.connect()]
+  await pair.pass(1_000)
+  await pair.kill()
+  first()
+  first()
+  t.deepEqual(pair.client.doubts().map(({ host }) => host), ['server'])
+  second()
+  const { dials } = pair
+  await pair.pass(120_000)
+  t.deepEqual([pair.client.coherent, pair.dials, pair.open.size], [true, dials, 0])
+})
+
+test('passes the options of a stream on, and uses the built-in codec without pipe', async (t) => {
+  const pair = new Pair(t)
+  const dial = (): Connection => {
+    const [near, far] = joined()
+    replicate(pair.server, far, { onEnd: () => {} })
+    return near
+  }
+  const stop = stayConnected(pair.client, dial, { host: 'other' })
+  t.notOk(await pair.isDone(pair.client.ready({ timeoutMs: 500 }), 1_000))
+  t.match(pair.warnings.splice(0).join(), /no link to other/)
+  stop()
+  stayConnected(pair.client, dial, { send: false })
+  for (const store of [pair.client, pair.server]) store.counter('calls').increment()
+  t.ok(await pair.isDone(pair.client.ready().then(() => pair.client.close()), 3_000))
+  t.deepEqual([callsOf(pair.client), callsOf(pair.server), pair.warnings], [2, 1, []])
+})
+
+test('refuses wrong arguments and a closed store, and dials nothing then', async (t) => {
+  const pair = new Pair(t)
+  const codeFor = (...args: unknown[]): unknown => {
+    try {
+      return stayConnected(...args as Parameters<typeof stayConnected>)
+    } catch (error) {
+      return codeOf(error)
+    }
+  }
+  const wrong = [[undefined, pair.dial], [pair.client, joined()[0]], [pair.client, pair.dial, { onEnd() {} }]]
+  t.deepEqual(wrong.map((args) => codeFor(...args)), wrong.map(() => 'ERR_OPTION'))
+  await pair.isDone(pair.client.close(), 1_000)
+  t.deepEqual([codeFor(pair.client, pair.dial), pair.dials], ['ERR_CLOSED', 0])
+})
