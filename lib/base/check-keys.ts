@@ -8,6 +8,7 @@ import { didYouMean } from './typos.js'
 /** The calls that have the options which users most often pass to another call. */
 const ownersOfOptions: readonly [keys: string[], owner: string][] = [
   [['listen', 'connect', 'mesh'], "createNode of 'pull-gossip/node'"],
+  [['origins', 'admit', 'clients'], "ws of 'pull-gossip/node': transports: { ws: ws({ … }) }"],
   [['ttlMs'], "expiringCounter and expiringRegister of 'pull-gossip/kinds'"]
 ]
 

@@ -67,8 +67,8 @@ export class Listeners {
 
 export class Emitter<E extends { error: [error: unknown, ...more: unknown[]] } & { [K in keyof E]: unknown[] }> extends Shown {
   private readonly listeners = new Listeners()
-  /** @internal If a subclass lists its events here, a listener of any other event causes a warning. */
-  protected readonly eventNames: Pick<EventNameCheck<E>, 'check'> | null = null
+  /** @internal If a subclass lists its events here, an unheard failure causes a warning, and so does a listener of any other event. */
+  protected readonly eventNames: Pick<EventNameCheck<E>, 'check' | 'unheard'> | null = null
 
   /** The value that `JSON.stringify` and `console.log` show, instead of the internal state. */
   toJSON(): unknown {
@@ -110,8 +110,14 @@ export class Emitter<E extends { error: [error: unknown, ...more: unknown[]] } &
     return all.size > 0 && all.has(event)
   }
 
+  /** @internal Whether the user learns of `event`. A subclass may know of further ways. */
+  isHeard(event: keyof E): boolean {
+    return this.hasListeners(event)
+  }
+
   /** @internal */
   emit<K extends keyof E>(event: K, ...args: E[K]): void {
+    if (!this.isHeard(event)) this.eventNames?.unheard(this, event, args)
     this.listeners.notify(this, event, args, (error) => (event === 'error' ? throwLater(error) : this.reportError(error)))
   }
 

@@ -14,7 +14,7 @@
  */
 import { isGossipError, type GossipError, type SessionError } from './errors.js'
 import { closedAtOnce, failedStage, noConnection, noWebSocket, rowOf } from './connection-failures.js'
-import { warn } from './warn.js'
+import { warnOnce } from './warn.js'
 
 /** These dials take about 30 s, which gives a server time to start. */
 export const quietDialsMax = 8
@@ -28,7 +28,6 @@ const noServerCodes: unknown[] = ['ECONNREFUSED', 'ENOENT', 'ENOTFOUND', 'EAI_AG
 /** The codes of errors, and the words of byes, that a later dial may not meet. */
 const passingReasons: unknown[] = ['ERR_RESET', 'ERR_TIMEOUT', 'ERR_PEERS', 'timeout', 'disk', 'full', 'close']
 
-const warnedCauses = /* @__PURE__ */ new WeakMap<object, Set<string>>()
 const heardErrors = /* @__PURE__ */ new WeakSet<object>()
 const stageErrors = /* @__PURE__ */ new WeakSet<object>()
 
@@ -64,7 +63,7 @@ export function stageFailure(end: SessionError): GossipError | undefined {
 
 /** Warns of an error that ended a connection, if that is due by rules 1 to 3. */
 export function warnOfFailure(error: SessionError, warning: Warning): void {
-  if (!heardErrors.has(error) && isMistake(error)) warnOnce(explained(error), warning)
+  if (!heardErrors.has(error) && isMistake(error)) warnOfCause(explained(error), warning)
 }
 
 /**
@@ -73,7 +72,7 @@ export function warnOfFailure(error: SessionError, warning: Warning): void {
  */
 export function warnOfDial(error: SessionError | null, failures: number, warning: Warning): void {
   if (error !== null && !mayPass(error)) warnOfFailure(error, warning)
-  else if (failures === quietDialsMax) warnOnce(error === null ? closedAtOnce() : explained(error), warning)
+  else if (failures === quietDialsMax) warnOfCause(error === null ? closedAtOnce() : explained(error), warning)
 }
 
 /** Whether an error has the code of a connection that broke, fell silent or was never made. */
@@ -115,10 +114,6 @@ export function explained(error: SessionError): GossipError {
   })
 }
 
-function warnOnce(error: GossipError, { host, subject, hint }: Warning): void {
-  const cause = rowOf(error)?.remedy ?? error.code
-  const causes = warnedCauses.get(host) ?? new Set()
-  if (causes.has(cause)) return
-  warnedCauses.set(host, causes.add(cause))
-  warn(`${subject}: ${error.message} (This is shown once. To get every failure, ${hint}.)`)
+function warnOfCause(error: GossipError, { host, subject, hint }: Warning): void {
+  warnOnce(host, rowOf(error)?.remedy ?? error.code, `${subject}: ${error.message}`, hint)
 }

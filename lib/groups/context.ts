@@ -32,6 +32,7 @@ export interface ContextListener {
   review(): void
   hear(notice: Notice): void
   report(error: unknown, id: string | null): void
+  isShown(): boolean
 }
 
 /** `outcome` says what the timeout has left behind. `timeoutMs` counts from `startedAt`, or else from the wait's start. */
@@ -64,6 +65,11 @@ export class GroupsContext {
       this.#refresh()
       this.review()
     })
+  }
+
+  /** Whether the user learns of failed dials: by a subscription, or by the error of a pending call. */
+  get isShown(): boolean {
+    return this.listener.isShown() || this.#waiters.size > 0
   }
 
   randomName(): string {

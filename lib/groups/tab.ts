@@ -47,6 +47,8 @@ export interface TabListener {
   clock(alarm: ClockAlarm): void
   filling(alarm: Filling, id: string): void
   report(error: unknown, id: string | null): void
+  /** Whether the list or the status has a subscriber. */
+  isShown(): boolean
 }
 
 export class Tab {
@@ -64,7 +66,8 @@ export class Tab {
     this.context = new GroupsContext(device, given, {
       review: () => this.#review(),
       hear: (notice) => this.#hear(notice),
-      report: (error, id) => listener.report(error, id)
+      report: (error, id) => listener.report(error, id),
+      isShown: () => listener.isShown()
     })
     this.lock = new RemovalLock(this.context)
     this.#jobs = new BackgroundJobs(this.context, () => this.context.isClosed)

@@ -33,7 +33,7 @@ export class ClockWatch {
     if (Math.abs(aheadMs) <= skewMsMax) this.#aheadMs = 0
     if (Math.abs(aheadMs - this.#aheadMs) <= skewMsMax) return
     this.#aheadMs = aheadMs
-    core.alarm('clock', { aheadMs, message: messageOf(aheadMs) })
+    core.notify('clock', { aheadMs, message: messageOf(aheadMs) })
   }
 }
 

@@ -73,6 +73,8 @@ const roomsPerMs = 50
 export class RoomsConnection {
   /** The state, which lags by 50 ms, and by more while thousands of rooms are pending. */
   readonly status: StatusHandle
+  /** @internal Whether the user learns of failed dials. An owner that subscribes for itself replaces it. */
+  isShown = (): boolean => this.published.hasSubscribers
   private current = unconnected
   private readonly published = new Published<ConnectionStatus>(unconnected, {
     read: () => this.current,
@@ -89,6 +91,8 @@ export class RoomsConnection {
   private pending = new Set<string>()
   /** The streams that have brought a room in sync, or have carried a change. */
   private readonly advanced = new WeakSet<RoomsStream>()
+  /** The calls of `ready` whose timeout will tell of a failure. */
+  private timedWaits = 0
   private reviews = 0
   private delayMs = reviewMs
   private isClosed = false
@@ -152,7 +156,10 @@ export class RoomsConnection {
     }
     this.reviewSoon()
     const isReached = this.syncTest()
-    await this.waiters.waitUntil(() => this.reviews > reviews && isReached(), { timeoutMs, onTimeout })
+    const timed = timeoutMs === undefined ? 0 : 1
+    this.timedWaits += timed
+    const onEnd = (): void => void (this.timedWaits -= timed)
+    await this.waiters.waitUntil(() => this.reviews > reviews && isReached(), { timeoutMs, onTimeout, onEnd })
   }
 
   /** Ends the connection, and stops dialling. Unsent writes stay in their rooms. */
@@ -214,7 +221,7 @@ export class RoomsConnection {
     this.reviewSoon()
     if (error !== null) this.rooms.streams.noteFailure(error, null)
     this.rooms.streams.reviewPeer(this.contact)
-    if (this.published.hasSubscribers || this.waiters.size > 0) return
+    if (this.isShown() || this.timedWaits > 0) return
     const subject = `the rooms of "${this.rooms.host}" cannot connect to ${this.redial.uri}`
     warnOfDial(error, failures, { host: this, subject, hint: "subscribe to the connection's status" })
   }

@@ -64,15 +64,15 @@ export type Report = <K extends keyof RoomsEvents>(event: K, ...args: RoomsEvent
 export const roomsEvents = /* @__PURE__ */ new EventNameCheck<RoomsEvents>(
   'rooms',
   {
-    change: true,
-    forbidden: true,
-    stalled: true,
-    refused: true,
-    filling: true,
-    clock: true,
-    reopen: true,
-    close: true,
-    error: true
+    change: 'news',
+    forbidden: 'ownRule',
+    stalled: 'ownRule',
+    refused: 'ownRule',
+    filling: 'ownRule',
+    clock: 'ownRule',
+    reopen: 'news',
+    close: 'news',
+    error: 'ownRule'
   },
   'The events about peers are on the store of each room.'
 )

@@ -231,6 +231,8 @@ export class Room {
     store.core.on('error', (error) => {
       if (!isAboutPeer(error)) report('error', error, name)
     })
+    // The wanting end reports these as `stalled`. Otherwise each of thousands of rooms would warn.
+    store.core.attach({ hasListeners: (event) => event === 'refused' || event === 'obstacle' })
     store.core.on('filling', (alarm) => report('filling', alarm, name))
     store.core.on('clock', (alarm) => report('clock', alarm, name))
     store.core.on('writable', () => listener.state(this)).on('unwritable', (error) => {

@@ -117,9 +117,10 @@ export class SimHost {
       random: () => this.chance.next()
     })
     const [store, bus] = [createStore({ gossip: core, expireDefault }), createBus({ gossip: core })]
-    // Wrong clocks are intended here, and need no process warning.
-    store.on('error', (error) => this.errors.push(error)).on('clock', () => {})
-    bus.stream.on('error', (error) => this.errors.push(error))
+    // These faults are intended here, and need no process warning.
+    for (const event of ['clock', 'refused', 'obstacle', 'unwritable', 'impostor'] as const) store.on(event, () => {})
+    store.on('error', (error) => this.errors.push(error))
+    bus.stream.on('error', (error) => this.errors.push(error)).on('gap', () => {})
     return [core, store, bus]
   }
 }

@@ -122,7 +122,7 @@ test('does not warn of any name on a bus, whose events its users name', (t) => {
 
 test('warns of ten names at most, and lists no internal event', (t) => {
   const warnings = warningsOf(t)
-  const names = new EventNameCheck<{ open: []; secret: [] }>('a door', { open: true, secret: false })
+  const names = new EventNameCheck<{ open: []; secret: [] }>('a door', { open: 'news', secret: 'internal' })
   for (const event of ['open', 'secret', 'constructor', ...Array.from({ length: 10 }, (_, i) => i)]) names.check(event)
   t.deepEqual(warnings().map((text) => [text.includes('open'), text.includes('secret')]), Array(10).fill([true, false]))
   t.end()

@@ -90,6 +90,19 @@ function hears({ seen }: Tab, expected: string): Promise<unknown> {
   return until(`the status was "${expected}"`, () => seen.slice(-1).map(summary)[0] === expected)
 }
 
+for (const isShown of [false, true]) {
+  test(`warns of a refused link only if nothing shows the status: ${isShown ? 'shown' : 'not shown'}`, async (t) => {
+    const site = new Site(t)
+    const { pub, connect } = await pubOf(t, { host: 'pub', net: 'other' })
+    pub.on('refused', () => {})
+    const runner = new NodeRunner(database, () => ({ kinds, connect }))
+    t.teardown(() => runner.close())
+    if (isShown) runner.status.handle.subscribe(() => {})
+    await until('the link has failed', () => runner.status.handle.value.error?.code === 'ERR_NET')
+    t.equal(site.warnings.length, isShown ? 0 : 1)
+  })
+}
+
 for (const isSigned of [false, true]) {
   test(`keeps the offline writes of two tabs as one author, ${isSigned ? 'signed' : 'unsigned'}`, async (t) => {
     const site = new Site(t)

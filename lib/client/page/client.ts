@@ -4,6 +4,7 @@
 import { Emitter, type Events } from '../../base/emitter.js'
 import { EventNameCheck } from '../../base/event-name-check.js'
 import { GossipError, misuse, wrongOption } from '../../base/errors.js'
+import { warnOfDial } from '../../base/failure-warnings.js'
 import { isObject, type Json } from '../../base/json.js'
 import { checkKeys } from '../../base/check-keys.js'
 import { withoutUndefined } from '../../base/plain-data.js'
@@ -11,7 +12,7 @@ import { selectionOf, type Query, type QueryByName } from '../../base/query.js'
 import type { IfTyped, IfUntyped, NameIn, NameUnder, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
 import type { Time } from '../../base/time.js'
 import { durationAdvice } from '../../base/typos.js'
-import { warn } from '../../base/warn.js'
+import { warn, warnOnce } from '../../base/warn.js'
 import type { Backoff, ServerLink } from './server-link.js'
 import type { Write } from './pending-writes.js'
 import { isPath, urlOf, type Connect } from './address.js'
@@ -84,9 +85,28 @@ export type ClientEvents = Events & {
   backoff: [address: string, wait: Backoff]
 }
 
+const rightsNote = " The server's option authorize must allow it. Its rights sets, delete and expire are off by default."
+
+const stallText = 'some writes, and settled(), wait for the server that first got them. They become unsure after a day. ' +
+  'Let a server keep its host name and its journal when it restarts.'
+
 const clientEvents = /* @__PURE__ */ new EventNameCheck<ClientEvents>(
   'a client',
-  { coherent: true, incoherent: true, refused: true, unsure: true, backoff: true, error: true },
+  {
+    coherent: 'news',
+    incoherent: 'news',
+    refused: (client, { name }, code) => {
+      const text = `a write to "${name}" was refused with ${code}, and undone.${code === 'ERR_RIGHT' ? rightsNote : ''}`
+      warnOnce(client, code, text, 'listen to the event refused')
+    },
+    unsure: (client) => {
+      warnOnce(client, 'unsure', 'the server has lost track of some writes, so they may be lost.', 'listen to the event unsure')
+    },
+    backoff: (host, _, { error, failures }) => {
+      warnOfDial(error, failures, { host, subject: 'no connection', hint: 'listen to the event backoff' })
+    },
+    error: 'ownRule'
+  },
   'To follow a value, use subscribe() of its handle.'
 )
 
@@ -121,7 +141,6 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
   private readonly waits = new Set<() => void>()
   private readonly time: Time
   private closing: Promise<void> | undefined
-  private hasWarnedOfExpire = false
 
   /** @internal */
   constructor(options: ClientOptions, scope: Scope, time: Time) {
@@ -138,6 +157,7 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
       {
         refused: (write, code) => this.reportRefusal(write, code),
         unsure: (writes) => this.onUnsure(writes),
+        stall: () => warnOnce(this, 'stall', stallText),
         backoff: (address, backoff) => this.emit('backoff', address, backoff),
         error: (error) => this.reportError(error),
         call: (listener) => this.call(listener),
@@ -383,11 +403,9 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
   /** Emits `refused`. Its code alone would not tell the user that `expire` was mistaken for a duration. */
   private reportRefusal(write: Write, code: string): void {
     const advice = code === 'ERR_EXPIRED' ? durationAdvice(write.expire) : null
-    if (advice !== null && !this.hasWarnedOfExpire) {
-      this.hasWarnedOfExpire = true
-      warn(`a write to "${write.name}" was refused, because its expiry is in the past. ${advice}.`)
-    }
-    this.emit('refused', write, code)
+    if (advice !== null)
+      warnOnce(this, 'duration', `a write to "${write.name}" was refused, because its expiry is in the past. ${advice}.`)
+    if (advice === null || this.hasListeners('refused')) this.emit('refused', write, code)
   }
 
   private review(): void {

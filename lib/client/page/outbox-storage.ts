@@ -106,7 +106,8 @@ export class OutboxStorage {
   #report(cause: unknown): void {
     if (this.#hasFailed) return
     this.#hasFailed = true
-    this.events.error(new GossipError('ERR_DISK', 'keep cannot use IndexedDB; closing the page may lose writes.', { cause }))
+    const message = 'keep cannot use IndexedDB; closing the page may lose writes. It needs free space, and HTTPS or localhost.'
+    this.events.error(new GossipError('ERR_DISK', message, { cause }))
   }
 }
 

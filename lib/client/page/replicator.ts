@@ -23,6 +23,8 @@ import type { Value, ValueContext } from './value-handles.js'
 export interface ReplicatorEvents {
   refused(write: Write, code: string): void
   unsure(writes: Write[]): void
+  /** For a minute, writes have waited for the server that first got them, although another one answers. */
+  stall(): void
   backoff(address: string, backoff: Backoff): void
   error(error: unknown): void
   /** Runs a user's listener, and reports what it throws. */
@@ -271,6 +273,8 @@ export class Replicator implements ValueContext {
       this.#retryAfter(Math.min(2 * ms, retryMsMax), hello)
       // An old write is first retried a few times, because the page may have been offline for a day.
       const overdue = ms < retryMsMax ? [] : this.outbox.overdue(hello, this.clock.now - unsureMs)
+      const waiting = ms < retryMsMax ? [] : this.outbox.overdue(hello, this.clock.now - retryMsMax)
+      if (waiting.length > overdue.length) this.#events.stall()
       this.outbox.retry(hello.visit)
       void this.#outboxStorage?.adopt()
       this.#onAnswer({ did: overdue.map((visit) => [visit, null]) })

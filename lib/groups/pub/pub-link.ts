@@ -45,6 +45,7 @@ export class PubLink {
     if (connect === undefined) return
     const address = typeof connect === 'string' ? connect : async () => withoutSecret(await connect())
     this.dialler = rooms.connect(address, { want: this.#wants, transports })
+    this.dialler.isShown = () => context.isShown
     this.dialler.onStream((stream) => this.#begin(stream))
     this.dialler.status.subscribe(() => context.reviewIn(0))
   }

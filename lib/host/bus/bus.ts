@@ -23,6 +23,7 @@ import type { Frame } from '../../protocol/wire/message.js'
 import { Shown } from '../../base/inspectable.js'
 import type { HearOptions } from './options.js'
 import { matches } from '../../base/glob.js'
+import { warnOfGap } from '../core/data-warnings.js'
 import { BusStream } from './stream.js'
 import type { Emitted } from './stream.js'
 
@@ -71,7 +72,12 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown implements Pic
       { max, lifeMs, replay, echo },
       {
         hear: ({ author, body }) => this.receive(argsOf(body), author.host),
-        gap: (gap) => this.stream.emit('gap', gap),
+        gap: (gap) => {
+          // A bus that only emits or relays misses nothing.
+          const isRead = this.listeners.all.size + this.patterns.length > 0 || this.stream.isRead
+          if (this.stream.hasListeners('gap')) this.stream.emit('gap', gap)
+          else if (isRead) warnOfGap(this, replay, gap, 'listen to the event gap of bus.stream')
+        },
         drop: ({ author, body }, isLost) => {
           if (isLost) this.stream.emit('drop', argsOf(body) as Emitted, author.host)
         }

@@ -5,6 +5,7 @@
  * A flood is a subscriber of a core. Each message is a change, so it uses the same streams and
  * sessions as a store.
  */
+import { warnOfGap } from '../core/data-warnings.js'
 import { Attached } from '../core/attached.js'
 import type { Core } from '../core/core.js'
 import { createCore } from '../core/create.js'
@@ -57,7 +58,7 @@ export type FloodEvents = Events & {
 
 const floodEvents = /* @__PURE__ */ new EventNameCheck<FloodEvents>(
   'a flood',
-  { undelivered: true, error: true },
+  { undelivered: 'ownRule', error: 'ownRule' },
   'To receive messages, pass the option onMessage to createFlood; for peers, onConnect and onDisconnect.'
 )
 
@@ -82,7 +83,10 @@ export class Flood<Message = Json> extends Attached<FloodEvents> {
     const channelOptions = { max: capacity ?? limits.capacity, lifeMs: timeout ?? limits.bufferMs, replay, echo: true }
     this.channel = new TopicChannel(this.core, 'flood', channelOptions, {
       hear: (event) => this.receive(argsOf(event.body), event),
-      gap: (gap) => this.call(() => onGap?.(gap)),
+      gap: (gap) => {
+        if (onGap !== undefined) this.call(() => onGap(gap))
+        else if (onMessage !== undefined) warnOfGap(this, replay, gap, 'pass the option onGap')
+      },
       recall: (event) => this.keep(argsOf(event.body), event),
       move: (event, now) => this.kept.move(event, now),
       drop: (event) => this.drop(event)

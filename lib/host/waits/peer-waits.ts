@@ -9,9 +9,6 @@ import type { Time } from '../../base/time.js'
 import { Waiters } from '../../base/wait.js'
 import { warn } from '../../base/warn.js'
 
-/** A wait is reported once it has been stuck for this long. A peer that restarts is usually back sooner. */
-const stuckMs = 10_000
-
 /** One pending call. */
 export interface PeerWait<Result> {
   /** Set if the call is checked at this interval, because no `review` tells it of its peers. */
@@ -33,8 +30,11 @@ export class PeerWaits<Wait extends PeerWait<unknown>> {
   /** Peers can cause a stuck wait at will, so only the first is reported. */
   #hasWarned = false
 
-  /** `call` names the call in warnings. */
-  constructor(private readonly time: Time, private readonly call: string) {
+  /**
+   * @param call names the call in warnings
+   * @param stuckMs A wait is reported once it has been stuck for this long. A peer that restarts is usually back sooner.
+   */
+  constructor(private readonly time: Time, private readonly call: string, private readonly stuckMs = 10_000) {
     this.#waiters = new Waiters(time)
   }
 
@@ -92,7 +92,7 @@ export class PeerWaits<Wait extends PeerWait<unknown>> {
   }
 
   #lookLater(): void {
-    if (this.size > 0 && !this.#hasWarned) this.#cancelLook ??= this.time.after(stuckMs, () => this.#look(), true)
+    if (this.size > 0 && !this.#hasWarned) this.#cancelLook ??= this.time.after(this.stuckMs, () => this.#look(), true)
   }
 
   /** Warns of a call that is stuck at two looks in a row. */

@@ -156,8 +156,9 @@ class AckWait implements PeerWait<string[]> {
     const canBeVisitor = (host: string): boolean => sessions.absent.has(host) && coherence.isExpectedByStream(host)
     if (this.peers === 'all' && this.#unconfirmed.size > 0 && [...this.#unconfirmed].every(canBeVisitor)) return true
     const waiting = this.#waiting()
-    return waiting.some(({ obstacles }) => obstacles.current === 'refused') ||
-      waiting.length + this.#confirmed.size + coherence.expected.size === 0
+    if (waiting.some(({ obstacles }) => obstacles.current === 'refused')) return true
+    // Nobody is left who could confirm: there are too few peers, or none follows this identity.
+    return this.#unconfirmed.size === 0 && waiting.every(({ obstacles }) => obstacles.current !== null)
   }
 
   explain(): string {

@@ -91,7 +91,7 @@ export function silenceOf(host: string): Holdup {
   return { problem: `Peer ${shown(host)} has stopped answering.` }
 }
 
-function refusalOf(what: string, counts: ReadonlyMap<string, number>): Holdup {
+export function refusalOf(what: string, counts: ReadonlyMap<string, number>): Holdup {
   // The code `room` means space, which a user of rooms would misread.
   const reasons = [...counts.keys()].map((code) => (code === 'room' ? 'for lack of space' : `with the code ${shown(code)}`))
   const remedy = counts.has('skew') ? 'Check the clocks at both ends.' : 'See "Refusals" in docs/reference/errors.md.'

@@ -3,6 +3,8 @@
  */
 import { warnOfDial, warnOfFailure, type Warning } from '../../base/failure-warnings.js'
 import { ownStream, rowOf, tooManyStreams } from '../../base/connection-failures.js'
+import { shown } from '../../base/errors.js'
+import { warnOnce } from '../../base/warn.js'
 import type { NodeEvents } from '../events.js'
 
 /** `core` is the host whose warnings are counted together. */
@@ -27,4 +29,9 @@ export function warnOfLinks<Event extends keyof NodeEvents>(node: Node, event: E
     const [host, error] = args as NodeEvents['disconnect']
     if (error !== null) warnOfDial(error, 0, warning(`has no link to ${host}`))
   }
+}
+
+/** A packet that was sent may have arrived, as one does that makes its receiver close. */
+export function warnOfLostPacket(sender: object, host: string, _: unknown, wasSent: boolean): void {
+  if (!wasSent) warnOnce(sender, 'lost', `a packet for ${shown(host)} was never sent, and is lost.`, 'listen to the event lost')
 }

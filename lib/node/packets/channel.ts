@@ -7,6 +7,7 @@ import type { Session } from '../../protocol/sync/session.js'
 import type { Json } from '../../base/json.js'
 import { isServerName } from '../../protocol/log/server-names.js'
 import type { Packet } from '../../protocol/wire/message.js'
+import { warnOfLostPacket } from '../links/link-warnings.js'
 
 /**
  * What `send` of a channel did with a packet. Only a `queued` packet is sent.
@@ -34,7 +35,7 @@ export type ChannelEvents = Events & {
 
 const channelEvents = /* @__PURE__ */ new EventNameCheck<ChannelEvents>(
   'a channel',
-  { message: true, drain: true, lost: true, error: true }
+  { message: 'news', drain: 'news', lost: warnOfLostPacket, error: 'ownRule' }
 )
 
 /** What a channel needs of its node. */

@@ -125,6 +125,10 @@ export class ChecksumComparison {
     this.#auditAt = now + this.session.replica.limits.timeoutMs
     this.#fruitless = pair === this.#pair ? this.#fruitless + 1 : 0
     this.#pair = pair
+    // By then values were compared too. Refused or dropped changes explain a difference, and have their own events.
+    const { obstacles, refusals, refusedByPeer, replica: { listener } } = this.session
+    const isExplained = (): boolean => obstacles.current !== null || refusedByPeer.size + refusals.all().length > 0
+    if (this.#fruitless === fruitlessMax + 2 && !isExplained()) listener.unrepaired?.(null)
     return ours.bodies !== null && theirs.bodies !== null && (ours.text === theirs.text || this.#fruitless > fruitlessMax)
   }
 

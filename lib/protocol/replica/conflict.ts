@@ -20,6 +20,15 @@ import type { Replica } from './replica.js'
  */
 const seqsMax = Number.MAX_SAFE_INTEGER / 2
 
+/** If a peer has changed a value this many times in a row, it will do so again. */
+const rewritesMax = 3
+
+/** By the seq of a rewritten change: how often its value was rewritten. It outlives the audit, after which all seems equal. */
+const rewritesByAuthor = /* @__PURE__ */ new WeakMap<object, Map<number, number>>()
+
+/** Few values are ever rewritten, but a peer could cause many. */
+const countedMax = 1_000
+
 export class Conflicts {
   constructor(private readonly replica: Replica) {}
 
@@ -33,7 +42,13 @@ export class Conflicts {
     // After a memory fault, the cell may hold a change that all other hosts dropped as superseded.
     if (order < 0) replica.soon(() => replica.dropSuperseded(kind, held))
     if (author !== replica.own) return order > 0
-    if (order !== 0 && replica.isWritable) replica.write(kind, name.text, part, null, held.body)
+    if (order === 0 || !replica.isWritable) return false
+    const counts = rewritesByAuthor.get(author) ?? new Map<number, number>()
+    const rewrites = (counts.get(seq) ?? 0) + 1
+    counts.delete(seq)
+    if (counts.size < countedMax) rewritesByAuthor.set(author, counts.set(replica.nextSeq, rewrites))
+    if (rewrites === rewritesMax) replica.listener.unrepaired?.(name.text)
+    replica.write(kind, name.text, part, null, held.body)
     return false
   }
 

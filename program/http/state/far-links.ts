@@ -20,7 +20,7 @@ export class FarLinks {
   #askedAt = -Infinity
 
   constructor(private readonly node: GossipNode) {
-    this.#channel = node.channel('pull-gossip/links')
+    this.#channel = node.channel('pull-gossip/links').on('lost', () => {})
     this.#channel.on('message', (host, packet) => {
       const linked = this.#linkedMembers()
       if (!linked.includes(host)) return

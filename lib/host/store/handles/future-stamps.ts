@@ -42,6 +42,6 @@ export class FutureStamps implements StampWatcher {
     this.#quietUntil = time.now() + quietMs
     const message = `A write of ${shown(author.host)} is dated ${Math.round(ms / 1_000)} seconds ahead of this host's clock. ` +
       'Edits may be lost, or take effect in the wrong order. Check both clocks.'
-    time.soon(() => core.alarm('clock', { aheadMs: -ms, message }))
+    time.soon(() => core.notify('clock', { aheadMs: -ms, message }))
   }
 }

@@ -192,7 +192,7 @@ export class NodeRunner {
     if (lock.lost === null) {
       await new Promise<void>((resolve) => {
         this.#onEnd = resolve
-        this.#show({ node, watch: new NodeWatch(node, receipt, () => this.#tell()) })
+        this.#show({ node, watch: new NodeWatch(node, receipt, () => this.#tell(), () => this.status.hasSubscribers) })
       })
     }
     detach()

@@ -48,17 +48,27 @@ export class NodeWatch {
   #linkError: SessionError | null = null
   #isReviewDue = false
 
-  /** @param onChange is called after each turn in which the state may have changed */
-  constructor(private readonly node: SmallNode, private readonly receipt: Receipt, private readonly onChange: () => void) {
+  /**
+   * @param onChange is called after each turn in which the state may have changed
+   * @param isShown says whether the state has a subscriber, so that its errors need no warning
+   */
+  constructor(
+    private readonly node: SmallNode,
+    private readonly receipt: Receipt,
+    private readonly onChange: () => void,
+    isShown: () => boolean
+  ) {
     const reviewSoon = (): void => this.#reviewSoon()
-    node.core.attach({ notify: reviewSoon, acknowledge: reviewSoon, change: reviewSoon })
+    const hasListeners = (event: string): boolean => ['refused', 'obstacle', 'unwritable'].includes(event) && isShown()
+    node.core.attach({ notify: reviewSoon, acknowledge: reviewSoon, change: reviewSoon, hasListeners })
     node.on('connect', () => {
       this.#linkError = null
     })
-    node.on('backoff', (_, { error }) => {
+    const backoff = (error: SessionError | null): void => {
       this.#linkError = error ?? endedByPeer({ peer: null })
       reviewSoon()
-    })
+    }
+    node.watch = { backoff, isShown }
   }
 
   /** @param loss tells of writes that an earlier node of this tab has lost */
