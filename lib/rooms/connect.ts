@@ -129,10 +129,11 @@ export class RoomsConnection {
     })
     const onClose = (): void => this.stop()
     const stopWaking = network.onWake?.(() => this.redial.hurry())
-    rooms.on('close', onClose)
+    const onWrite = (): void => this.redial.noteUse()
+    rooms.on('close', onClose).writeListeners.add(onWrite)
     this.stopWatching = () => {
       stopWaking?.()
-      rooms.off('close', onClose)
+      rooms.off('close', onClose).writeListeners.delete(onWrite)
     }
     this.redial.begin()
     rooms.streams.expect(this.contact)
@@ -155,6 +156,7 @@ export class RoomsConnection {
       throw new GossipError('ERR_TIMEOUT', cause === null ? problem : `${problem} The reason: ${reasonIn(cause)}`, { cause })
     }
     this.reviewSoon()
+    this.redial.noteUse()
     const isReached = this.syncTest()
     const timed = timeoutMs === undefined ? 0 : 1
     this.timedWaits += timed

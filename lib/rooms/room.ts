@@ -3,6 +3,7 @@
  */
 import { closedError, GossipError, isGossipError, misuse, shown } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
+import { isTransient } from '../protocol/log/transient.js'
 import type { Time } from '../base/time.js'
 import { trace } from '../base/trace.js'
 import type { Report } from './events.js'
@@ -29,6 +30,7 @@ export type RoomContext = {
   readonly limits: RoomLimits
   readonly loader: RoomLoader
   readonly report: Report
+  readonly writeListeners: ReadonlySet<() => void>
 }
 
 export interface RoomListener {
@@ -224,9 +226,15 @@ export class Room {
   }
 
   #watch(store: LoadedStore): void {
-    const { name, listener, context: { report } } = this
+    const { name, listener, context: { report, writeListeners } } = this
     this.store = store
-    store.core.attach({ close: () => listener.closed(this) })
+    store.core.attach({
+      close: () => listener.closed(this),
+      change: (change) => {
+        if (writeListeners.size === 0 || change.author !== store.core.replica.own || isTransient(change)) return
+        for (const tell of writeListeners) tell()
+      }
+    })
     store.onNews(() => this.#noteNews())
     store.core.on('error', (error) => {
       if (!isAboutPeer(error)) report('error', error, name)

@@ -71,6 +71,8 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   readonly streams: Streams
   /** @internal */
   readonly loader: RoomLoader
+  /** @internal Called at each write of this host to a room, apart from presence. */
+  readonly writeListeners = new Set<() => void>()
   private readonly warnings: Warnings
   private readonly releases = new PendingReleases()
   private readonly rightsReview: RightsReview = new RightsReview(this)
@@ -99,7 +101,14 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       this.report,
       (name) => this.streams.listed(name)
     )
-    const context: RoomContext = { given, time: this.time, limits, loader: this.loader, report: this.report }
+    const context: RoomContext = {
+      given,
+      time: this.time,
+      limits,
+      loader: this.loader,
+      report: this.report,
+      writeListeners: this.writeListeners
+    }
     this.cache = new RoomCache(context, (name) => {
       this.streams.changed(name)
       this.report('change', name)

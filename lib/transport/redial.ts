@@ -2,7 +2,7 @@
  * Keeps one link to one address, for a `RedialledLink` or for rooms. Dials again, with backoff,
  * whenever the link is lost. A `GossipNode` uses `protocol/dial` instead.
  */
-import { Backoff } from '../protocol/dial/backoff.js'
+import { DialPause } from '../base/dial-pause.js'
 import { withoutUserAndQuery } from '../base/redact-address.js'
 import type { GossipError } from '../base/errors.js'
 import { stalledSync, unansweredDial, ungreetedDial } from '../base/connection-failures.js'
@@ -63,7 +63,7 @@ export class Redial<Link extends DialledLink> {
   lastError: Error | null = null
   /** Whether a dial has failed, or a link has ended, with or without an error. */
   hasFailed = false
-  readonly #backoff: Backoff
+  readonly #backoff: DialPause
   /** Cancels the timer for the next dial or the next check of the link. */
   #cancelTimer = (): void => {}
   /** The dial in progress. */
@@ -78,7 +78,7 @@ export class Redial<Link extends DialledLink> {
   #hasWarned = false
 
   constructor(readonly uri: string, private readonly owner: RedialOwner<Link>) {
-    this.#backoff = new Backoff(owner.limits, owner.random ?? Math.random)
+    this.#backoff = new DialPause(owner.time, owner.limits, owner.random ?? Math.random)
   }
 
   /** Why the sync does not advance, although the peer can be reached; null unless it is stalled. */
@@ -118,6 +118,13 @@ export class Redial<Link extends DialledLink> {
     this.#backoff.reset()
     this.link?.probe()
     if (this.#isLost) this.begin()
+  }
+
+  /** Call at each write or wait of the user. It may bring the next dial forward. */
+  noteUse(): void {
+    // With a link, a write need not read the clock.
+    const ms = this.link === null ? this.#backoff.noteUse() : null
+    if (ms !== null && this.#attempt === null) this.#checkAfter(ms)
   }
 
   /** Stops dialling after one more dial, which may be in progress already. Resolves when that has ended. */
@@ -172,7 +179,7 @@ export class Redial<Link extends DialledLink> {
     this.lastError = error
     if (this.#isStopped) return
     this.hasFailed = true
-    const waitMs = this.#backoff.next(1)
+    const waitMs = this.#backoff.next(error)
     this.#checkAfter(waitMs)
     this.owner.wait({ waitMs, failures: this.#backoff.failures, error })
   }

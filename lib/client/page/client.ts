@@ -367,7 +367,7 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
     if (timeoutMs !== undefined && !(Number.isFinite(timeoutMs) && timeoutMs >= 0)) {
       throw wrongOption('timeoutMs', 'a number of milliseconds', timeoutMs)
     }
-    this.checkLink()
+    this.checkLink().noteUse()
     replicator.start()
     let check = (): void => {}
     let cancel = check

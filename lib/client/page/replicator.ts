@@ -165,6 +165,7 @@ export class Replicator implements ValueContext {
     this.checkOpen()
     this.outbox.add(write, write.kind === 'register' ? Math.max(above, this.#subscriptions.stampOf(write)) : 0)
     this.#bump(write)
+    this.link?.noteUse()
     this.#flushSoon()
     if (this.#state === 'suspended' && this.#outboxStorage !== null) return void this.#stop('suspended')
     // A list that sees every write need not be sorted again.

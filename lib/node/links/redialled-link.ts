@@ -9,6 +9,7 @@
 import type { Core } from '../../host/core/core.js'
 import { sessionOptions, type StreamOptions } from '../../host/core/options.js'
 import { needsLastDial } from '../../host/waits/graceful-close.js'
+import { isTransient } from '../../protocol/log/transient.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { Redial, type DialledLink, type RedialOwner } from '../../transport/redial.js'
 import { probe } from '../browser/link-probe.js'
@@ -51,6 +52,10 @@ export class RedialledLink {
     this.#detach = core.attach({
       notify: (event, ..._) => {
         if (event === 'connect') this.#onConnect()
+      },
+      // Presence renews itself, and says nothing about the user.
+      change: (change) => {
+        if (change.author === core.replica.own && !isTransient(change)) this.redial.noteUse()
       },
       close: () => this.#finish()
     })

@@ -75,7 +75,17 @@ function nextUse(): Promise<void> {
 }
 
 /** The members of `Rooms` that only its own parts and groups use. */
-type Inner = 'time' | 'random' | 'limits' | 'cache' | 'streams' | 'loader' | 'report' | 'lend' | 'expectCleanups'
+type Inner =
+  | 'time'
+  | 'random'
+  | 'limits'
+  | 'cache'
+  | 'streams'
+  | 'loader'
+  | 'report'
+  | 'lend'
+  | 'expectCleanups'
+  | 'writeListeners'
 
 /** The compiler notices a call of `Rooms` that is missing or different here. `connect` returns its own class. */
 class TakeoverRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 'connect' | keyof Emitter<RoomsEvents>> {
