@@ -11,7 +11,8 @@ import type { Platform } from './platform.js'
 
 export function clientServerOf(node: Messenger, store: Store, platform: Platform, random?: () => number): ClientServer {
   const { links } = node
-  const channel = node.channel(forwardingChannel)
+  // A client repeats its writes until it has an answer, so a lost packet needs no warning.
+  const channel = node.channel(forwardingChannel).on('lost', () => {})
   const server = new ClientServer(store, {
     session: (host) => {
       const link = links.dial.link(host)

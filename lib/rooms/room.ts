@@ -6,6 +6,7 @@ import { ignore } from '../base/pull.js'
 import { isTransient } from '../protocol/log/transient.js'
 import type { Time } from '../base/time.js'
 import { trace } from '../base/trace.js'
+import { shareWarnings } from '../base/warn.js'
 import type { Report } from './events.js'
 import type { RoomLimits } from './limits.js'
 import type { LoadedStore } from './loaded-store.js'
@@ -239,6 +240,7 @@ export class Room {
     store.core.on('error', (error) => {
       if (!isAboutPeer(error)) report('error', error, name)
     })
+    shareWarnings(store.core, this.context)
     // The wanting end reports these as `stalled`. Otherwise each of thousands of rooms would warn.
     store.core.attach({ hasListeners: (event) => event === 'refused' || event === 'obstacle' })
     store.core.on('filling', (alarm) => report('filling', alarm, name))

@@ -63,7 +63,7 @@ export function unreached(cause: unknown): GossipError {
 }
 
 /** Returns the message of an error. An AggregateError has none, so its parts are joined. */
-function whyOf(cause: unknown): string {
+export function whyOf(cause: unknown): string {
   const { errors, message, name } = Object(cause) as Partial<AggregateError>
   const causes: unknown[] = Array.isArray(errors) ? errors : []
   return [...new Set(causes.map(whyOf))].join(', ') || message || name || 'it was closed'

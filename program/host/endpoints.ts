@@ -1,7 +1,6 @@
 /**
  * Serves a node at its endpoints: its routes, and WebSockets for pages.
  */
-import { setTimeout as wait } from 'node:timers/promises'
 import { isGossipError } from '../../lib/base/errors.js'
 import type { GossipNode } from '../../lib/node/node.js'
 import { ws } from '../../lib/transport/ws.js'
@@ -119,10 +118,9 @@ export class ServedNode {
    */
   private waitForPeers(routes: readonly Route[]): Route[] {
     let isStarting = true
-    const met = Promise.race([this.node.ready().catch(() => {}), wait(meetMs, undefined, { ref: false })])
-      .then(() => {
-        isStarting = false
-      })
+    const met = this.node.ready({ timeoutMs: meetMs }).catch(() => {}).then(() => {
+      isStarting = false
+    })
     return routes.map((route) => (request) => {
       if (!isStarting || !values.has(request.path[0] ?? '')) return route(request)
       return unlessAborted(request.signal, met).then(() => route(request))

@@ -1,16 +1,18 @@
 /**
  * Keeps a store connected to one peer, over a connection and a pipeline that the user provides.
  */
-import { isGossipError, misuse, shown, type SessionError } from '../../base/errors.js'
+import { noConnection } from '../../base/connection-failures.js'
+import { GossipError, isGossipError, misuse, shown, type SessionError } from '../../base/errors.js'
 import { warnOfDial, warnOfFailure } from '../../base/failure-warnings.js'
 import { call, checkOptions, without, type Rules } from '../../base/option-rules.js'
 import { ignore, type Duplex } from '../../base/pull.js'
+import { withoutUserAndQuery } from '../../base/redact-address.js'
 import type { Linkable } from '../../host/core/link-in-memory.js'
 import { streamRules, type StreamOptions } from '../../host/core/options.js'
 import { RedialledLink } from '../../node/links/redialled-link.js'
 import type { Frame } from '../../protocol/wire/message.js'
 import { pipeFrames } from '../../protocol/wire/pipe.js'
-import { unreached, type Connection } from '../../transport/connection.js'
+import { whyOf, type Connection } from '../../transport/connection.js'
 import { connectionOf, type PacingConnection } from './connection.js'
 import type { AnyStream } from './detect-stream-type.js'
 import { coreOf } from './replicate-sessions.js'
@@ -80,13 +82,24 @@ async function dialled(dial: Parameters<typeof stayConnected>[1], signal: AbortS
   // From here on, no event of the new socket can come before `connectionOf` has added its listeners.
   await Promise.resolve()
   if (signal.aborted) throw signal.reason
-  const opening = Promise.resolve(dial(signal))
+  let opening: Promise<AnyStream>
+  try {
+    opening = Promise.resolve(dial(signal))
+  } catch (cause) {
+    const why = withoutUserAndQuery(cause instanceof Error ? cause.message : shown(cause))
+    throw new GossipError('ERR_OPTION', `the function that dials threw (${why}).`, { cause })
+  }
   return new Promise((resolve, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason))
     opening.then((carrier) => {
       const connection = connectionOf(carrier)
       if (signal.aborted) connection.destroy()
       resolve(connection)
-    }, (error: unknown) => reject(isGossipError(error) ? error : unreached(error))).catch(reject)
+    }, (error: unknown) => reject(isGossipError(error) ? error : withoutToken(error))).catch(reject)
   })
+}
+
+/** The message of a failed dial may quote its address. */
+function withoutToken(cause: unknown): GossipError {
+  return noConnection({ why: withoutUserAndQuery(whyOf(cause)), cause })
 }

@@ -3,8 +3,8 @@
  */
 import { Emitter, type Events } from '../../base/emitter.js'
 import { EventNameCheck } from '../../base/event-name-check.js'
-import { GossipError, misuse, wrongOption } from '../../base/errors.js'
-import { warnOfDial } from '../../base/failure-warnings.js'
+import { GossipError, isGossipError, misuse, wrongOption } from '../../base/errors.js'
+import { quietDialsMax, warnOfDial } from '../../base/failure-warnings.js'
 import { isObject, type Json } from '../../base/json.js'
 import { checkKeys } from '../../base/check-keys.js'
 import { withoutUndefined } from '../../base/plain-data.js'
@@ -96,6 +96,8 @@ const clientEvents = /* @__PURE__ */ new EventNameCheck<ClientEvents>(
     coherent: 'news',
     incoherent: 'news',
     refused: (client, { name }, code) => {
+      // A short-lived write may expire on its way, which is no failure at a store either.
+      if (code === 'ERR_EXPIRED') return
       const text = `a write to "${name}" was refused with ${code}, and undone.${code === 'ERR_RIGHT' ? rightsNote : ''}`
       warnOnce(client, code, text, 'listen to the event refused')
     },
@@ -103,6 +105,9 @@ const clientEvents = /* @__PURE__ */ new EventNameCheck<ClientEvents>(
       warnOnce(client, 'unsure', 'the server has lost track of some writes, so they may be lost.', 'listen to the event unsure')
     },
     backoff: (host, _, { error, failures }) => {
+      // A function in `connect` may need the network, and a server may begin a new life.
+      const mayPass = isGossipError(error) && (error.code === 'ERR_OPTION' || error.cause === 'life')
+      if (mayPass && failures < quietDialsMax) return
       warnOfDial(error, failures, { host, subject: 'no connection', hint: 'listen to the event backoff' })
     },
     error: 'ownRule'
@@ -405,7 +410,7 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
     const advice = code === 'ERR_EXPIRED' ? durationAdvice(write.expire) : null
     if (advice !== null)
       warnOnce(this, 'duration', `a write to "${write.name}" was refused, because its expiry is in the past. ${advice}.`)
-    if (advice === null || this.hasListeners('refused')) this.emit('refused', write, code)
+    this.emit('refused', write, code)
   }
 
   private review(): void {

@@ -85,7 +85,7 @@ export class Flood<Message = Json> extends Attached<FloodEvents> {
       hear: (event) => this.receive(argsOf(event.body), event),
       gap: (gap) => {
         if (onGap !== undefined) this.call(() => onGap(gap))
-        else if (onMessage !== undefined) warnOfGap(this, replay, gap, 'pass the option onGap')
+        else if (onMessage !== undefined) warnOfGap(this.core, replay, gap, 'pass the option onGap')
       },
       recall: (event) => this.keep(argsOf(event.body), event),
       move: (event, now) => this.kept.move(event, now),

@@ -48,8 +48,8 @@ export function warnOfUnrepaired(core: Core, name: string | null): void {
 }
 
 /** A reader that replays asks only for what is still kept, so a gap at an author's start is no loss. */
-export function warnOfGap(reader: { host: string }, replay: boolean, { host, from, to }: Gap, hint: string): void {
-  const text = `${shown(reader.host)} has missed ${to - from + 1} events or messages of ${shown(host)}, ` +
+export function warnOfGap(core: Core, replay: boolean, { host, from, to }: Gap, hint: string): void {
+  const text = `${shown(core.host)} has missed ${to - from + 1} events or messages of ${shown(host)}, ` +
     'because no peer keeps them any more, or they are too large.'
-  if (!replay || from > 1) warnOnce(reader, 'gap', text, hint)
+  if (!replay || from > 1) warnOnce(core, 'gap', text, hint)
 }
