@@ -12,7 +12,7 @@ export class IdIndex implements Finder, Watcher {
   readonly #selections = new WeakValues<FieldKey, RowSelection>()
 
   constructor(private readonly list: List, private readonly reader: RowReader<unknown>) {
-    list.watch('id', this)
+    list.watch(this)
   }
 
   hasFound(): boolean {
@@ -23,7 +23,7 @@ export class IdIndex implements Finder, Watcher {
     return this.#selections.obtain(id, () => new RowSelection(this.list, this, id))
   }
 
-  keysOf(id: FieldKey): Keys {
+  keysOf({ fieldKey: id }: RowSelection): Keys {
     const stored = typeof id === 'string' ? this.list.find(id) : undefined
     return new SortedKeys(stored?.key === undefined || this.reader.read(stored) === undefined ? [] : [[stored.key]])
   }

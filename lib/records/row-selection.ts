@@ -14,7 +14,7 @@ export type Wanted = { readonly selection: RowSelection; readonly size: number |
 export type Finder = {
   /** Whether the app relies on each `value` to be complete, although rows may still have to be found. */
   readonly isReliedOn?: boolean
-  keysOf(fieldKey: FieldKey): Keys
+  keysOf(selection: RowSelection): Keys
   hasFound(wanted: Wanted): boolean
   /** Takes the latest changes, and finds the wanted rows without a pause. */
   complete(wanted: Wanted): void
@@ -47,7 +47,7 @@ export class RowSelection {
   ) {}
 
   get keys(): Keys {
-    return this.finder.keysOf(this.fieldKey)
+    return this.finder.keysOf(this)
   }
 
   /** Notes that the row at a sort key has come, changed or gone. */
@@ -63,12 +63,6 @@ export class RowSelection {
     this.#recent.push(key)
     if (this.#listeners.all.size > 0) this.list.addDue(this)
     if (this.#waiters !== null) { for (const resolve of this.#waiters.splice(0)) resolve() }
-  }
-
-  /** Notes that a search has found all rows. */
-  findAll(): void {
-    this.find(noKey)
-    this.#recent.length = 0
   }
 
   /** Resolves at the next touch or find. The caller must keep the selection in memory. */

@@ -1,5 +1,5 @@
 /**
- * Groups sort keys: by the prefix of their list, or by the value of a field.
+ * Groups sort keys by the prefix of their list.
  *
  * Most buckets are small, such as the replies to one post. Those are only an array, and an empty one is nothing.
  */
@@ -19,14 +19,14 @@ export class SortKeyBuckets<Label> {
   }
 
   /** Fills an empty bucket with chunks of sorted keys. */
-  load(label: Label, chunks: string[][]): void {
-    const order = new SortedKeys(chunks)
+  load(label: Label, chunks: string[][], cells: number[][]): void {
+    const order = new SortedKeys(chunks, cells)
     this.#buckets.set(label, order.size > fewMax ? order : chunks.flat())
   }
 
-  add(label: Label, key: string): void {
+  add(label: Label, key: string, cell?: number): void {
     const bucket = this.#buckets.get(label) ?? []
-    if (bucket instanceof SortedKeys) return bucket.add(key)
+    if (bucket instanceof SortedKeys) return bucket.add(key, cell)
     const index = countBefore(bucket, (other) => other < key)
     if (bucket[index] === key) return
     // Unlike `push`, `concat` reserves no space.

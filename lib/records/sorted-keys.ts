@@ -5,6 +5,8 @@ import { countBefore } from '../base/binary-search.js'
 
 const chunkKeysMax = 512
 
+export const noCell = -1
+
 /** An order that its user must not change. */
 export type Keys = Omit<SortedKeys, 'add' | 'delete'>
 
@@ -12,14 +14,17 @@ export class SortedKeys {
   size: number
   /** No chunk is empty. */
   readonly #chunks: string[][]
+  /** The cell that holds the whole row of each key, if that is known. Null while none is. */
+  #cells: number[][] | null
   /** The place that was found last. A scan mostly adds the next key right after it, and a view's index asks for it again. */
   #chunkIndex = 0
   #index = 0
 
   /** @param chunks sorted keys, which the order now owns */
-  constructor(chunks: string[][]) {
+  constructor(chunks: string[][], cells: number[][] | null = null) {
     this.size = chunks.reduce((sum, { length }) => sum + length, 0)
     this.#chunks = chunks
+    this.#cells = cells
   }
 
   get first(): string | undefined {
@@ -34,16 +39,25 @@ export class SortedKeys {
     return this.#seek(key)[this.#index] === key
   }
 
-  add(key: string): void {
+  cellOf(key: string): number {
+    return this.has(key) ? this.#cells?.[this.#chunkIndex]?.[this.#index] ?? noCell : noCell
+  }
+
+  /** Replaces the cell of a key that is present. */
+  add(key: string, cell = noCell): void {
+    if (cell !== noCell) this.#cells ??= this.#chunks.map((keys) => keys.map(() => noCell))
     const chunk = this.#seek(key)
-    if (chunk[this.#index] === key) return
+    const cells = this.#cells === null ? null : this.#cells[this.#chunkIndex] ??= []
+    const isPresent = chunk[this.#index] === key
+    cells?.splice(this.#index, isPresent ? 1 : 0, cell)
+    if (isPresent) return
     this.size += 1
     if (chunk.length === 0) this.#chunks.push(chunk)
     if (this.#index === chunk.length) chunk.push(key)
     else chunk.splice(this.#index, 0, key)
     if (chunk.length <= chunkKeysMax) return
-    const upperHalf = chunk.splice(chunkKeysMax / 2)
-    this.#chunks.splice(this.#chunkIndex + 1, 0, upperHalf)
+    this.#chunks.splice(this.#chunkIndex + 1, 0, chunk.splice(chunkKeysMax / 2))
+    if (cells !== null) this.#cells?.splice(this.#chunkIndex + 1, 0, cells.splice(chunkKeysMax / 2))
   }
 
   delete(key: string): void {
@@ -51,7 +65,10 @@ export class SortedKeys {
     if (chunk[this.#index] !== key) return
     this.size -= 1
     chunk.splice(this.#index, 1)
-    if (chunk.length === 0) this.#chunks.splice(this.#chunkIndex, 1)
+    this.#cells?.[this.#chunkIndex]?.splice(this.#index, 1)
+    if (chunk.length > 0) return
+    this.#chunks.splice(this.#chunkIndex, 1)
+    this.#cells?.splice(this.#chunkIndex, 1)
   }
 
   /** The last of the lower keys. */

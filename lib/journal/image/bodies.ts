@@ -124,9 +124,13 @@ class FrozenRun {
   /** Decodes a body, which shares no memory with the run. */
   bodyAt(i: number, { parts }: CellBlock): unknown {
     const stamp = this.piece.stamps[i - this.from] as number
-    const text = this.bytes.toString('utf8', this.#startOf(i), this.#startOf(i + 1))
+    const text = this.textAt(i)
     if (stamp > firstKindMark) return new RegisterWrite(stamp, text)
     return decode(this.kinds.kind(commonKinds[firstKindMark - stamp] as string), parts?.[i] ?? '', text)
+  }
+
+  textAt(i: number): string {
+    return this.bytes.toString('utf8', this.#startOf(i), this.#startOf(i + 1))
   }
 
   /** The indexes of the bodies that contain some bytes. A match that only begins in a body counts too. */
@@ -174,6 +178,10 @@ export class FrozenBlock implements FrozenBodies {
     this.#runs.set(run, readBytes)
     if (readBytes >= readShareMax * run.bytes.length) this.#free(run)
     return bodies[i]
+  }
+
+  textAt(i: number): string | undefined {
+    return runAt(this.#runs.keys(), i)?.textAt(i)
   }
 
   search(text: string): number[] {

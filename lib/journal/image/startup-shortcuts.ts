@@ -73,7 +73,7 @@ export class StartupShortcuts {
     for (const [list, all] of scope.lists) {
       const chunks = isIntact === null ? all : all.flatMap((chunk) => keysThatPass(chunk, isIntact, leaveOut))
       cutOutdated(chunks, sorter, leaveOut)
-      if (chunks.length > 0) sorter.keys.load(list, chunks.map(({ keys }) => keys))
+      if (chunks.length > 0) sorter.keys.load(list, chunks.map(({ keys }) => keys), chunks.map(({ rows }) => rows))
     }
     return batchesOf(log, [...unsorted], prefix, offset)
   }

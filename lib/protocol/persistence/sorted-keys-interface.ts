@@ -5,8 +5,8 @@
 import type { RegisterWrite } from '../kinds/register.js'
 import type { Identity } from '../signed/identity.js'
 
-/** `sole` is the register's value if it is live, has one writer, and was never deleted. Otherwise it is null. */
-export type ScannedRegister = { name: string; sole: RegisterWrite | null }
+/** `sole` is the register's value if it is live, has one writer, and was never deleted. Otherwise it is null. `cell` is its row. */
+export type ScannedRegister = { name: string; sole: RegisterWrite | null; cell?: number | undefined }
 
 export interface Sorter {
   readonly naming: {
@@ -18,8 +18,8 @@ export interface Sorter {
   /** The rows of hidden identities are in no list. */
   readonly port: { readonly hidden: { has(identity: Identity): boolean } }
   readonly keys: {
-    /** Gives a list without keys its keys, as sorted chunks. No chunk is empty. */
-    load(list: string, chunks: string[][]): void
+    /** Gives a list without keys its keys, as sorted chunks, and the rows of their cells. No chunk is empty. */
+    load(list: string, chunks: string[][], cells: number[][]): void
   }
   /** The sort key of a register, if the index needs no more than that key. Otherwise null, or undefined if it is no part of a row. */
   bareKeyOf(register: ScannedRegister): string | null | undefined
