@@ -1,7 +1,7 @@
 /**
  * A map and a set that allocate their table at the first entry. Use them for fields that usually stay empty.
  *
- * V8 takes 184 bytes for an empty `Map`, and 32 for one of these. A server has dozens for each peer and room.
+ * V8 takes 184 bytes for an empty `Map`, and 40 for one of these. A server has dozens for each peer and room.
  */
 
 /** For a field that is replaced, and never modified. */
@@ -10,10 +10,8 @@ export const emptySet: ReadonlySet<never> = /* @__PURE__ */ new Set<never>()
 
 export class LazyMap<Key, Value> {
   private table: Map<Key, Value> | null = null
-
-  get size(): number {
-    return this.table?.size ?? 0
-  }
+  /** A field, because each frame reads dozens of these, and mostly before V8 can inline a getter. */
+  size = 0
 
   has(key: Key): boolean {
     return this.table?.has(key) ?? false
@@ -25,16 +23,19 @@ export class LazyMap<Key, Value> {
 
   set(key: Key, value: Value): this {
     this.table ??= new Map()
-    this.table.set(key, value)
+    this.size = this.table.set(key, value).size
     return this
   }
 
   delete(key: Key): boolean {
-    return this.table?.delete(key) ?? false
+    if (this.table?.delete(key) !== true) return false
+    this.size -= 1
+    return true
   }
 
   clear(): void {
     this.table?.clear()
+    this.size = 0
   }
 
   keys(): IterableIterator<Key> {
@@ -52,10 +53,7 @@ export class LazyMap<Key, Value> {
 
 export class LazySet<Item> {
   private table: Set<Item> | null = null
-
-  get size(): number {
-    return this.table?.size ?? 0
-  }
+  size = 0
 
   has(item: Item): boolean {
     return this.table?.has(item) ?? false
@@ -63,16 +61,19 @@ export class LazySet<Item> {
 
   add(item: Item): this {
     this.table ??= new Set()
-    this.table.add(item)
+    this.size = this.table.add(item).size
     return this
   }
 
   delete(item: Item): boolean {
-    return this.table?.delete(item) ?? false
+    if (this.table?.delete(item) !== true) return false
+    this.size -= 1
+    return true
   }
 
   clear(): void {
     this.table?.clear()
+    this.size = 0
   }
 
   [Symbol.iterator](): IterableIterator<Item> {
