@@ -25,7 +25,7 @@ export function hexOf(bytes: Uint8Array): string {
 /** Hashes bytes that come in pieces. */
 export class Sha256 {
   readonly #hash = constants.start.slice()
-  readonly #words = new Uint32Array(64)
+  readonly #words = new Int32Array(64)
   /** The bytes after the last whole block. */
   #rest = new Uint8Array(0)
   #length = 0
@@ -37,7 +37,7 @@ export class Sha256 {
     const view = new DataView(data.buffer)
     let at = 0
     for (; at + 64 <= data.length; at += 64) {
-      for (let i = 0; i < 16; i += 1) this.#words[i] = view.getUint32(at + 4 * i)
+      for (let i = 0; i < 16; i += 1) this.#words[i] = view.getInt32(at + 4 * i)
       compress(this.#hash, this.#words)
     }
     this.#rest = data.subarray(at)
@@ -49,12 +49,12 @@ export class Sha256 {
   end(): Uint8Array {
     this.add(paddingFor(this.#length))
     const view = new DataView(new ArrayBuffer(32))
-    this.#hash.forEach((word, i) => view.setUint32(4 * i, word))
+    this.#hash.forEach((word, i) => view.setInt32(4 * i, word))
     return new Uint8Array(view.buffer)
   }
 }
 
-function compress(hash: Uint32Array, w: Uint32Array): void {
+function compress(hash: Int32Array, w: Int32Array): void {
   const { rounds } = constants
   for (let i = 16; i < 64; i += 1) {
     const x = w[i - 15] as number
@@ -63,7 +63,8 @@ function compress(hash: Uint32Array, w: Uint32Array): void {
     const s1 = rotated(y, 17) ^ rotated(y, 19) ^ (y >>> 10)
     w[i] = (w[i - 16] as number) + s0 + (w[i - 7] as number) + s1
   }
-  let [a, b, c, d, e, f, g, h] = hash as unknown as [number, number, number, number, number, number, number, number]
+  // An array pattern would call an iterator for each block, which is slow.
+  let { 0: a, 1: b, 2: c, 3: d, 4: e, 5: f, 6: g, 7: h } = hash as unknown as Record<0 | 1 | 2 | 3 | 4 | 5 | 6 | 7, number>
   for (let i = 0; i < 64; i += 1) {
     const s1 = rotated(e, 6) ^ rotated(e, 11) ^ rotated(e, 25)
     const t1 = (h + s1 + ((e & f) ^ (~e & g)) + (rounds[i] as number) + (w[i] as number)) | 0
@@ -96,11 +97,11 @@ function paddingFor(length: number): Uint8Array {
 }
 
 /** The initial hash value and the round constants. */
-function constantsOf(): { start: Uint32Array; rounds: Uint32Array } {
+function constantsOf(): { start: Int32Array; rounds: Int32Array } {
   const primes = firstPrimes(64)
   return {
-    start: Uint32Array.from(primes.slice(0, 8), (p) => fraction(Math.sqrt(p))),
-    rounds: Uint32Array.from(primes, (p) => fraction(Math.cbrt(p)))
+    start: Int32Array.from(primes.slice(0, 8), (p) => fraction(Math.sqrt(p))),
+    rounds: Int32Array.from(primes, (p) => fraction(Math.cbrt(p)))
   }
 }
 
