@@ -38,6 +38,13 @@ const claims: readonly Claim[] = [
     as: 'as long as with'
   },
   {
+    what: 'Reaching all of eight hosts at 1,000 writes a second, for the slowest 1 % of writes',
+    row: 'ring',
+    ours: ['ours: p99, ms'],
+    rivals: ['epidemic-broadcast-trees'],
+    as: 'as long as with'
+  },
+  {
     what: 'Reconnecting after one of 3,000 writers has written',
     row: 'reconnect',
     ours: ['ours: 3,000 writers, 1 changed, both ways'],

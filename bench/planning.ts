@@ -33,6 +33,13 @@ const hosts: readonly Line[] = [
     ours: 'ours',
     others: { 'epidemic-broadcast-trees': 'EBT', scuttlebutt: 'scuttlebutt' }
   },
+  {
+    what: 'Delay until all of eight hosts have a write, at 1,000 writes a second; 99th percentile',
+    row: 'ring',
+    unit: 'ms',
+    ours: 'ours: p99, ms',
+    others: { 'epidemic-broadcast-trees': 'EBT: p99, ms', scuttlebutt: 'scuttlebutt: p99, ms' }
+  },
   ofLatency('Delay from a write to the listener at a peer, with a change every 5 ms, after 6,000 changes; median', 'p50, µs'),
   ofLatency('Delay in a quiet program, with a change every 60 ms, after 300 changes; median', 'p50 of rare changes, µs'),
   { what: 'First sync of an empty host with a million counters', row: 'first', unit: 'names a second', ours: 'ours' },

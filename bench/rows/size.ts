@@ -13,7 +13,7 @@ const folder = fileURLToPath(new URL('..', import.meta.url))
 export const pages = {
   'ours, a client': "import { createClient } from '../dist/esm/lib/entries/client.js'; globalThis.kept = [createClient]",
   'ours, a store of counters':
-    "import { createSmallStore } from '../dist/esm/lib/host/store/create-small.js'; globalThis.kept = [createSmallStore]",
+    "import { createStore } from '../dist/esm/lib/entries/browser.js'; globalThis.kept = [createStore]",
   'ours, a node': "import { createNode } from '../dist/esm/lib/entries/browser.js'; globalThis.kept = [createNode]",
   'ours, a store with everything': "import { createStore } from '../dist/esm/index.js'; globalThis.kept = [createStore]",
   'ours, rooms': "import { createRooms } from '../dist/esm/lib/rooms/page/index.js'; globalThis.kept = [createRooms]",

@@ -107,7 +107,7 @@ test('the README lacks none of its ratios when no recorded result is a tie', (t)
     ...result,
     figures: result.figures.map((figure) => ({ ...figure, runs: [/^(ours|a group)/.test(figure.subject) ? 2 : 1] }))
   }))
-  t.equal(headlineOf(apart).match(/2\.0 times as/g)?.length, 18)
+  t.equal(headlineOf(apart).match(/2\.0 times as/g)?.length, 19)
   t.end()
 })
 
