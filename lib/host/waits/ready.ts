@@ -228,12 +228,13 @@ function unansweredOf({ id }: RoomsLink): Holdup {
 }
 
 /** The pending calls of a node's `ready`. The hosts of a fleet may need a minute to start. */
-export function nodeWaitsOf({ time, host }: Core): PeerWaits<PeerWait<true>> {
-  return new PeerWaits(time, `ready() of ${shown(host)}`, 60_000)
+export function nodeWaitsOf(core: Core): PeerWaits<PeerWait<true>> {
+  return new PeerWaits(core.time, `ready() of ${shown(core.host)}`, 60_000)
 }
 
 /** Whether a host in `expect` has never answered. A node reports its failed dials itself, but nothing dials a name. */
-export function missesNamedHost({ coherence, replica: { sessions } }: Core): boolean {
+export function missesNamedHost(core: Core): boolean {
+  const { coherence, replica: { sessions } } = core
   return [...coherence.named].some((host) => sessions.with(host).length === 0 && sessions.absent.get(host) == null)
 }
 
