@@ -3,6 +3,7 @@
  */
 import { GossipError } from '../base/errors.js'
 import { isObject } from '../base/json.js'
+import { parseJson } from '../base/parse-json.js'
 
 /** The bounds of one owner. */
 export type Quota = {
@@ -47,7 +48,7 @@ export function recordOf(change: Change): string {
 export function changeIn(record: string): Change {
   let change: unknown = null
   try {
-    change = JSON.parse(record)
+    change = parseJson(record)
   } catch {
     // The parser's message may quote a ticket.
   }

@@ -7,6 +7,7 @@
 import { GossipError, misuse, shown } from '../base/errors.js'
 import { isObject } from '../base/json.js'
 import { AsyncQueue } from '../base/async-queue.js'
+import { parseJson } from '../base/parse-json.js'
 import { isGroupRoom } from '../host/core/group-part.js'
 import type { Device } from './device.js'
 import type { GroupRow } from './group-row.js'
@@ -62,7 +63,7 @@ export class GroupCatalog {
       for (;;) {
         await this.#read()
         const before = JSON.stringify(this.value)
-        const draft = JSON.parse(before) as Contents
+        const draft = parseJson(before) as Contents
         const result = change(draft)
         const text = JSON.stringify(draft)
         if (text === before) return result
@@ -106,7 +107,7 @@ export function damagedError(): GossipError {
 function parse(text: string): Contents {
   let contents: unknown
   try {
-    contents = JSON.parse(text)
+    contents = parseJson(text)
   } catch {
     // The parser's error would quote secrets.
     throw damagedError()

@@ -7,6 +7,7 @@
  * Nothing polls. Whatever changes that state asks for a review, and so does whatever sets a deadline.
  */
 import { GossipError, isGossipError, reasonIn } from '../base/errors.js'
+import { parseJson } from '../base/parse-json.js'
 import { ignore } from '../base/pull.js'
 import { alarmOf, realTime, type Alarm, type Time } from '../base/time.js'
 import { trace } from '../base/trace.js'
@@ -57,7 +58,7 @@ export class GroupsContext {
       this.review()
     })
     this.#tabs = device.channel('', (text) => {
-      const notice = JSON.parse(text) as Notice
+      const notice = parseJson(text) as Notice
       if (notice[0] === 'changed') this.#refresh()
       else listener.hear(notice)
     })

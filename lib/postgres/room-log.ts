@@ -6,6 +6,7 @@
  * rule covers other servers' compactions, restored backups, and commits whose answer was lost.
  */
 import { GossipError, shown } from '../base/errors.js'
+import { parseJson } from '../base/parse-json.js'
 import type { Slicer, Work } from '../base/slices.js'
 import { hexOf } from '../host/core/random-ids.js'
 import type { Replica } from '../protocol/replica/replica.js'
@@ -265,7 +266,7 @@ export class RoomLog {
 
   #parse(body: string): Row {
     const { packer } = this
-    const row = JSON.parse(body) as Row
+    const row = parseJson(body) as Row
     if (row.owner !== packer.owner && modeIn(row.owner) !== modeIn(packer.owner)) {
       throw new Error(`its keys, signed net, group or generation differ: "${row.owner}" wrote it, and this is "${packer.owner}"`)
     }

@@ -2,6 +2,7 @@
  * Runs `pull-gossip decode`: prints the messages captured from one direction of a connection.
  */
 import { limits } from '../../lib/base/limits.js'
+import { parseJson } from '../../lib/base/parse-json.js'
 import type { Parsed, VectorEntry } from '../../lib/protocol/wire/parse.js'
 import { parseAll } from '../../lib/protocol/wire/parse-optional.js'
 import { textOf } from '../count/unpack.js'
@@ -21,7 +22,7 @@ export async function decode({ json }: DecodeFlags): Promise<void> {
   for await (const { text, isWhole, isForeign } of frames) {
     frame += 1
     try {
-      for (const message of parseAll(JSON.parse(text), limits)) {
+      for (const message of parseAll(parseJson(text), limits)) {
         await terminal.item(asJson(message, frame), () => formatMessage(message, frame, names))
       }
       read += 1
@@ -44,7 +45,7 @@ export async function decode({ json }: DecodeFlags): Promise<void> {
 }
 
 function asJson(message: Parsed, frame: number): object {
-  return JSON.parse(JSON.stringify({ frame, ...message }, (_, value: unknown): unknown => {
+  return parseJson(JSON.stringify({ frame, ...message }, (_, value: unknown): unknown => {
     if (value instanceof Map) return Object.fromEntries(value as Map<string, unknown>)
     return value instanceof Set ? [...value as Set<string>] : value
   })) as object

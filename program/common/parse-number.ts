@@ -1,6 +1,7 @@
 /**
  * Parses numbers from the command line. It never rounds, and refuses ambiguous separators.
  */
+import { parseJson } from '../../lib/base/parse-json.js'
 import { exits, Failure } from './exit-codes.js'
 
 /**
@@ -30,7 +31,7 @@ export function wholeDigits(what: string, text: string, exitCode: number = exits
 export function jsonArgument(text: string): unknown {
   let value: unknown
   try {
-    value = JSON.parse(text)
+    value = parseJson(text)
   } catch (error) {
     throw new Failure(`"${text}" is not JSON; ${wayOut(text, (error as Error).message)}`, exits.usage)
   }

@@ -7,6 +7,7 @@
  *
  * Records of the other stream may come between the parts. A line counts at its last part.
  */
+import { parseJson } from '../../lib/base/parse-json.js'
 import { lineBytesMax } from '../common/limits.js'
 import type { Line } from './line-splitter.js'
 
@@ -66,7 +67,7 @@ export class SplitLineJoiner {
 export function dockerRecord(line: string): DockerRecord | null {
   if (!line.startsWith(dockerPrefix)) return null
   try {
-    const record = JSON.parse(line) as Record<keyof DockerRecord, unknown>
+    const record = parseJson(line) as Record<keyof DockerRecord, unknown>
     return [record.log, record.stream, record.time].every((value) => typeof value === 'string') ? record as DockerRecord : null
   } catch {
     return null

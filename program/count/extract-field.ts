@@ -4,6 +4,7 @@
  * Each format is read in one pass, so the time is linear in the length of the line.
  */
 import { isIP } from 'node:net'
+import { parseJson } from '../../lib/base/parse-json.js'
 import { dockerRecord } from './container-logs.js'
 import type { InputNotes } from './input-notes.js'
 
@@ -69,7 +70,7 @@ function prefixedJsonField(line: string, by: string, notes: InputNotes): string 
 export function isTruncated(line: string): boolean {
   if (!/^\s*\{/.test(line)) return isTruncatedAccessLine(line)
   try {
-    JSON.parse(line)
+    parseJson(line)
     return false
   } catch {
     return true
@@ -97,7 +98,7 @@ export function columnAt(line: string, at: number, notes: InputNotes | null): st
  * @throws SyntaxError if the line is not JSON.
  */
 function jsonField(line: string, path: string, notes: InputNotes): string | null {
-  const value = valueAtPath(JSON.parse(quoteLongNumbers(line)), path)
+  const value = valueAtPath(parseJson(quoteLongNumbers(line)), path)
   if (typeof value !== 'object') return value === undefined ? null : String(value)
   const [key] = Object.keys(value ?? {})
   if (key !== undefined) {
@@ -229,7 +230,7 @@ function pairValue(line: string, from: number): string {
   if (line[from] !== '"') return line.slice(from).split(/\s/, 1).join('').replace(/[,;]$/, '')
   const text = line.slice(from + 1, closingQuote(line, from + 1))
   try {
-    return JSON.parse(`"${text}"`) as string
+    return parseJson(`"${text}"`) as string
   } catch {
     return text
   }

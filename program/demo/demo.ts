@@ -5,6 +5,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { Command } from 'commander'
+import { parseJson } from '../../lib/base/parse-json.js'
 import { exits, Failure, messageOf } from '../common/exit-codes.js'
 import { flag, numberFlag } from '../common/flags.js'
 import { httpAddress } from '../host/http-address.js'
@@ -39,7 +40,7 @@ Examples:
   program.command('demo-host <options>', { hidden: true }).action(async (options: string) => {
     if (process.send === undefined) throw new Failure('demo-host is started by demo.', exits.usage)
     const { Worker } = await import('./worker.js')
-    new Worker(JSON.parse(options) as WorkerOptions)
+    new Worker(parseJson(options) as WorkerOptions)
   })
 }
 

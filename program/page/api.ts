@@ -1,6 +1,7 @@
 /**
  * Sends the page's requests to its host. The bearer token is kept in memory only.
  */
+import { parseJson } from '../../lib/base/parse-json.js'
 let token: string | null = null
 
 /** Called when the host demands a token. `wrong` is true if it refused the given one. */
@@ -55,7 +56,7 @@ export function remove(path: string): Promise<Removed> {
 async function answerOf<T>(path: string, init: RequestInit): Promise<T> {
   const response = await ask(path, init)
   if (!response.ok) throw new Error(await reason(response))
-  return await response.json() as T
+  return parseJson(await response.text()) as T
 }
 
 async function reason(response: Response): Promise<string> {

@@ -3,6 +3,7 @@
  */
 import type { ComponentChildren, JSX, TargetedSubmitEvent } from 'preact'
 import { useState } from 'preact/hooks'
+import { parseJson } from '../../lib/base/parse-json.js'
 import { jsonOf } from './foreign.js'
 
 /** The host's answer about one name. */
@@ -43,7 +44,7 @@ function RegisterEditor({ kind, held, onWrite }: EditorProps): JSX.Element {
   const [original, setOriginal] = useState<string | null>(null)
   const save = async (field: Field): Promise<void> => {
     try {
-      JSON.parse(field('value'))
+      parseJson(field('value'))
     } catch (error) {
       throw new Error(`That is not JSON, and was not saved. Text needs double quotes. ${(error as Error).message}`, {
         cause: error

@@ -3,6 +3,7 @@
  *
  * `EventSource` cannot send a token, and does not reconnect after an error status.
  */
+import { parseJson } from '../../lib/base/parse-json.js'
 import { eventParser } from '../common/sse-parser.js'
 import { ask } from './api.js'
 
@@ -69,7 +70,7 @@ async function read<T>(path: string, signal: AbortSignal, position: Position, on
     if (done) return
     for (const { data, id } of parse(value)) {
       position.id = id ?? position.id
-      if (data !== undefined) onValue(JSON.parse(data) as T)
+      if (data !== undefined) onValue(parseJson(data) as T)
     }
   }
 }

@@ -3,6 +3,7 @@
  * rows.
  */
 import { GossipError, type GossipErrorCode } from '../../base/errors.js'
+import { parseJson } from '../../base/parse-json.js'
 import {
   listsMax,
   rankedMax,
@@ -62,7 +63,7 @@ export class Subscriptions {
       if (watched.has(value)) continue
       asked.delete(key)
       value.setCurrent(false)
-      requests.push({ drop: JSON.parse(key) as Topic })
+      requests.push({ drop: parseJson(key) as Topic })
     }
     for (const value of this.#tooNew) if (!watched.has(value) && this.#tooNew.delete(value)) value.setCurrent(false)
     for (const value of watched) {

@@ -9,6 +9,7 @@
  * The table has a random id, which is part of the server's name. The id changes whenever the table
  * may have lost entries: with each new life of the host, or if a journal lacks the table.
  */
+import { parseJson } from '../../base/parse-json.js'
 import type { Did, Do, WireWrite } from '../../protocol/wire/client-messages.js'
 import { hexOf } from '../../host/core/random-ids.js'
 import { isGossipError } from '../../base/errors.js'
@@ -43,7 +44,7 @@ export class VisitDeduplication {
 
   constructor(private readonly replica: Replica, private readonly random: (() => number) | undefined) {
     this.#entries = replica.writer?.visits ?? new Map<string, string>()
-    this.head = JSON.parse(this.#entries.get(headKey) ?? '["","",0]') as Head
+    this.head = parseJson(this.#entries.get(headKey) ?? '["","",0]') as Head
   }
 
   /** The name that clients know this table by; null before the first client of this life. */
@@ -95,7 +96,7 @@ export class VisitDeduplication {
   /** Returns the last outcome of a visit; null if the table may have forgotten it. */
   private outcomeOf(visit: string): Outcome | null {
     const entry = this.#entries.get(visitKey(visit))
-    if (entry !== undefined) return JSON.parse(entry) as Outcome
+    if (entry !== undefined) return parseJson(entry) as Outcome
     // An invented visit of the future would raise the floor above all real ones.
     const at = parseInt(visit)
     const [, , floor, ceiling = 0] = this.head

@@ -1,6 +1,7 @@
 /**
  * Keeps small texts about one account in localStorage, as `NAME IDENTITY`.
  */
+import { parseJson } from '../../base/parse-json.js'
 import { browser } from './browser-types.js'
 
 /**
@@ -36,7 +37,7 @@ export class LocalStorageNotes {
   }
 
   get #nets(): string[] {
-    return JSON.parse(this.get('nets') ?? '[]') as string[]
+    return parseJson(this.get('nets') ?? '[]') as string[]
   }
 
   get(name: Name): string | null {

@@ -10,6 +10,7 @@
  * An upload costs a phone's data. So a photo that has failed is held back
  * for a pause that doubles, or until the reason may be gone: space was freed, or the network is back.
  */
+import { parseJson } from '../../base/parse-json.js'
 import type { Login } from '../shared/login.js'
 import type { Photo, PhotoRows } from '../shared/photo-rows.js'
 import { Refusal, statuses } from '../shared/refusal.js'
@@ -80,7 +81,7 @@ export class PhotoUploads {
   }
 
   get #outbox(): string[] {
-    return JSON.parse(this.account.notes.get('outbox') ?? '[]') as string[]
+    return parseJson(this.account.notes.get('outbox') ?? '[]') as string[]
   }
 
   set #outbox(ids: string[]) {

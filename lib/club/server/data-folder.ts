@@ -4,6 +4,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { GossipError } from '../../base/errors.js'
+import { parseJson } from '../../base/parse-json.js'
 import type { SsbKeys } from '../../entries/signed.js'
 
 /** By this, the operator's commands find the pub. */
@@ -18,7 +19,7 @@ export function readValue<Name extends keyof Values>(folder: string, name: Name)
   if (statSync(path, { throwIfNoEntry: false }) === undefined) return undefined
   const text = readFileSync(path, 'utf8')
   try {
-    return JSON.parse(text.trim()) as Values[Name]
+    return parseJson(text.trim()) as Values[Name]
   } catch {
     // The parser's message would quote the secret.
     throw new GossipError('ERR_JOURNAL', `${path} is damaged. Restore it from a backup.`)

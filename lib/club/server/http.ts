@@ -5,6 +5,7 @@ import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { OwnBytes } from '../../base/base64.js'
+import { parseJson } from '../../base/parse-json.js'
 import { warn } from '../../base/warn.js'
 import type { Identity } from '../../entries/signed.js'
 import { answerMsMax, idleMsMax } from '../shared/patient-fetch.js'
@@ -138,7 +139,7 @@ export function readBody(request: IncomingMessage, bytesMax: number): Promise<Bu
 export async function readJson(request: IncomingMessage, bytesMax = 4000): Promise<Record<string, unknown>> {
   const body = await readBody(request, bytesMax)
   try {
-    return { ...JSON.parse(body.toString()) as object }
+    return { ...parseJson(body.toString()) as object }
   } catch {
     throw new Refusal(400, 'The body of this request must be JSON.')
   }

@@ -5,6 +5,7 @@
  * that passes on another pub's challenge gets a signature that only the site itself accepts.
  */
 import { misuse } from '../../base/errors.js'
+import { parseJson } from '../../base/parse-json.js'
 import { signBytes, type Keys, type SignBytesOptions } from '../../entries/signed.js'
 import { patientFetch } from './patient-fetch.js'
 import { isCode, Refusal, statuses } from './refusal.js'
@@ -63,7 +64,7 @@ export class Login {
   /** Resolves with the JSON that a path answers. With a `body`, it posts that value as JSON. */
   async json<Answer = unknown>(path: string, body?: unknown): Promise<Answer> {
     const response = await this.fetch(path, body === undefined ? {} : { method: 'POST', body: JSON.stringify(body) })
-    return await response.json() as Answer
+    return parseJson(await response.text()) as Answer
   }
 
   get #base(): string {

@@ -7,6 +7,7 @@
 import { isObject } from '../../base/json.js'
 import { isCount } from '../../base/limits.js'
 import { AsyncQueue } from '../../base/async-queue.js'
+import { parseJson } from '../../base/parse-json.js'
 import type { Vector } from '../../rooms/port/port.js'
 import type { GroupRow } from '../group-row.js'
 import type { GroupsContext } from '../context.js'
@@ -90,7 +91,7 @@ function roomIn(key: string): string {
 
 function parse(text: string): Receipt {
   try {
-    const { sent, isComplete } = JSON.parse(text) as Receipt
+    const { sent, isComplete } = parseJson(text) as Receipt
     return isObject(sent) && Object.values(sent).every(isCount) ? { sent, isComplete: isComplete === true } : blank
   } catch {
     return blank

@@ -3,6 +3,7 @@
  */
 import { GossipError, misuse } from '../../base/errors.js'
 import { textOf } from '../../base/json.js'
+import { parseJson } from '../../base/parse-json.js'
 import { CounterKind } from '../../protocol/kinds/counter.js'
 import { CustomNumberCounterKind } from '../../protocol/kinds/custom-number-counter.js'
 import { bigint, bigintOf } from '../../protocol/kinds/bigint.js'
@@ -49,6 +50,6 @@ function checkNumbers(numbers: Numbers<unknown>): void {
 /** Whether zero survives `encode`, JSON and `decode`. */
 function hasValidZero(numbers: Numbers<unknown>): boolean {
   const text = textOf(numbers.encode(numbers.zero), limits.bodyBytesMax, limits.depthMax)
-  const back = text === undefined ? undefined : numbers.decode(JSON.parse(text))
+  const back = text === undefined ? undefined : numbers.decode(parseJson(text))
   return back !== undefined && numbers.compare(back, numbers.zero) === 0
 }

@@ -2,6 +2,7 @@
  * Inspects a journal folder. Takes no lock and changes nothing, so the journal may be in use.
  */
 import { GossipError, shown } from '../../base/errors.js'
+import { parseJson } from '../../base/parse-json.js'
 import { lifeKey, readLife, refuseRooms } from '../../protocol/persistence/entries.js'
 import type { Durable } from '../../protocol/persistence/journal.js'
 import { splitGeneration } from '../../protocol/wire/generation.js'
@@ -105,7 +106,7 @@ class JournalContents {
     const kinds = new Map<string, number>()
     for (const key of this.keys) {
       if (key[0] !== 'c') continue
-      const [kind] = JSON.parse(key.slice(1)) as [string]
+      const [kind] = parseJson(key.slice(1)) as [string]
       kinds.set(kind, (kinds.get(kind) ?? 0) + 1)
     }
     return kinds

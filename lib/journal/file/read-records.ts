@@ -2,6 +2,7 @@
  * Reads a journal file record by record, and judges whether it is intact.
  */
 import { GossipError } from '../../base/errors.js'
+import { parseJson } from '../../base/parse-json.js'
 import { atOnce, portionSteps, type Work } from '../../base/slices.js'
 import type { Durable, Each } from '../../protocol/persistence/journal.js'
 import { stepsOfEntry } from '../../protocol/persistence/read-in-steps.js'
@@ -134,7 +135,7 @@ function readStart(text: string): Start | null {
 
 function read(text: string): Record<string, unknown> {
   try {
-    const value: unknown = JSON.parse(text)
+    const value = parseJson(text)
     return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {}
   } catch {
     return {}

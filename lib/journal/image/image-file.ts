@@ -11,6 +11,7 @@
  * Each image has a new key, which only a record `s` of the journal holds. Every compaction drops that
  * record, also in releases that know no images. So deleted values cannot be read from a leftover image.
  */
+import { parseJson } from '../../base/parse-json.js'
 import { journalName, type Disk, type DiskFile } from '../file/disk.js'
 import { crcAfter } from '../file/crc.js'
 import type { Position } from '../file/read-records.js'
@@ -167,7 +168,7 @@ function keyAt(journal: Bytes, position: number): Buffer {
   if (position === 0) throw new Error('it is damaged or incomplete')
   const scan = new RecordScan(journal)
   scan.at = Math.min(position, journal.size)
-  const { imageKey } = scan.next() === 's' ? JSON.parse(scan.text) as { imageKey?: unknown } : {}
+  const { imageKey } = scan.next() === 's' ? parseJson(scan.text) as { imageKey?: unknown } : {}
   if (typeof imageKey !== 'string') throw new Error('the journal was compacted or replaced since it was written')
   return Buffer.from(imageKey, 'hex')
 }

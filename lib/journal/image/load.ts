@@ -7,6 +7,7 @@
  *
  * This file writes the fields of the log's tables directly. Methods for that would be in every page's bundle.
  */
+import { parseJson } from '../../base/parse-json.js'
 import { RegisterWrite } from '../../protocol/kinds/register.js'
 import type { Author } from '../../protocol/log/author.js'
 import { CellIndex } from '../../protocol/log/cell-index.js'
@@ -184,7 +185,7 @@ function watchingRemovals(names: Names, shortcuts: StartupShortcuts, each: Each)
   const implied = names.blocks.map(({ expiries }) => expiries?.map((expiry): Expire => expiry?.expire ?? null))
   const passed = new Set<string>()
   const beforeRemoval = (cellKey: string): void => {
-    const [kind, text] = JSON.parse(cellKey.slice(1)) as [string, string]
+    const [kind, text] = parseJson(cellKey.slice(1)) as [string, string]
     const name = names.find(kind, text)
     if (name === undefined) return
     shortcuts.noteRemoval(name)

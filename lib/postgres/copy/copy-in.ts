@@ -4,6 +4,7 @@
 import { createHash } from 'node:crypto'
 import { GossipError, shown } from '../../base/errors.js'
 import { call, checkOptions } from '../../base/option-rules.js'
+import { parseJson } from '../../base/parse-json.js'
 import { modeIn } from '../rows/owner.js'
 import type { Row } from '../rows/row.js'
 import { logStart, type RoomTables } from '../sql/room-tables.js'
@@ -55,7 +56,7 @@ async function copyRoom(tables: RoomTables, name: string, entries: ReadonlyMap<s
 }
 
 function modeOf(body: string): string {
-  return modeIn((JSON.parse(body) as Row).owner)
+  return modeIn((parseJson(body) as Row).owner)
 }
 
 function hashOf(entries: ReadonlyMap<string, string>): string {

@@ -7,6 +7,7 @@ import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { GossipError, misuse, shown } from '../../base/errors.js'
 import { call, checkOptions } from '../../base/option-rules.js'
+import { parseJson } from '../../base/parse-json.js'
 import { promiseOf } from '../../host/core/journal-closer.js'
 import { hostName } from '../../host/core/options.js'
 import { lifeOf } from '../../host/core/random-ids.js'
@@ -97,7 +98,7 @@ async function copyRooms(tables: RoomTables, index: RoomIndex, { host, onProgres
 
 function parse(name: string, body: string): Row {
   try {
-    return JSON.parse(body) as Row
+    return parseJson(body) as Row
   } catch (cause) {
     throw new GossipError('ERR_JOURNAL', `the log of room ${shown(name)} is damaged; nothing was copied. Restore or drop it.`, {
       cause

@@ -1,6 +1,7 @@
 /**
  * Turns what a room's log lacks into rows. It does no IO.
  */
+import { parseJson } from '../../base/parse-json.js'
 import { forEachInSteps, portionSteps, type Work } from '../../base/slices.js'
 import { jsonOf } from '../../protocol/lives/timeline.js'
 import type { Author } from '../../protocol/log/author.js'
@@ -130,7 +131,7 @@ export class RowPacker {
     const { log, lifetimes } = this.replica
     const extensions: Extension[] = []
     for (const key of this.#turned) {
-      const [kind, text] = JSON.parse(key) as [string, string]
+      const [kind, text] = parseJson(key) as [string, string]
       const name = log.names.find(kind, text)
       const end = name === undefined || name.isEmpty || lifetimes.isOver(name) ? null : name.expiry?.expire ?? null
       if (end === null) ends.delete(key)

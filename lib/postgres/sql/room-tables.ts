@@ -1,6 +1,7 @@
 /**
  * Holds all statements about rooms. Each call is one statement; `schema.ts` has the functions.
  */
+import { parseJson } from '../../base/parse-json.js'
 import type { Database } from './database.js'
 import { checkVersion } from './failures.js'
 
@@ -77,7 +78,7 @@ export class RoomTables {
       'polls'
     ) as [{ snapshot: string; epoch: string; heads: string | null; version: number }]
     checkVersion(version, s)
-    return { snapshot, epoch, heads: JSON.parse(heads ?? '[]') as News['heads'] }
+    return { snapshot, epoch, heads: parseJson(heads ?? '[]') as News['heads'] }
   }
 
   async create(room: string): Promise<void> {

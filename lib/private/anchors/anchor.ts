@@ -8,6 +8,7 @@
  * The core stores anchors as an unknown kind, so their bodies are JSON text.
  */
 import { isCount } from '../../base/limits.js'
+import { parseJson } from '../../base/parse-json.js'
 import type { Author } from '../../protocol/log/author.js'
 import type { Change } from '../../protocol/log/change.js'
 import type { Sum } from '../../protocol/log/hash-lanes.js'
@@ -86,7 +87,7 @@ export function bodyOf(seq: Seq, last: Seq, holdings: Holdings, { base, suspicio
 
 /** Returns undefined for a body that is no anchor. Later versions may add fields. */
 function anchorOf({ author, seq, body }: Change): Anchor | undefined {
-  const fields: unknown = JSON.parse(body as string)
+  const fields = parseJson(body as string)
   const [back, mark, forever, from, lasting, unanchored, ladder, cells, base, suspicion, resent, early, kinds] = itemsOf(fields)
   if (!isCount(back) || !isCount(from) || !Array.isArray(unanchored) || !unanchored.every(isTextAndCount)) return undefined
   if (typeof mark !== 'string' || typeof forever !== 'string' || typeof lasting !== 'string') return undefined

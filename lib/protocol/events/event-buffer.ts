@@ -14,6 +14,7 @@
  * *reader* is a local subscriber of a topic.
  */
 import { LazyMap, LazySet } from '../../base/lazy.js'
+import { parseJson } from '../../base/parse-json.js'
 import { topicOf } from '../kinds/event.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
@@ -102,7 +103,7 @@ export class EventBuffer {
 
   /** Restores the entries of a journal written in `life`. Returns the keys that are obsolete. */
   restoreEntries(entries: Iterable<[key: string, value: string]>, life: string): string[] {
-    const parsed = [...entries].map(([key, value]) => ({ key, value, path: JSON.parse(key.slice(1)) as [string | null, string] }))
+    const parsed = [...entries].map(([key, value]) => ({ key, value, path: parseJson(key.slice(1)) as [string | null, string] }))
     // Create all topics first, because a new topic copies `droppedTo` from `unread`.
     for (const { path: [name] } of parsed) this.topicNamed(name)
     return parsed

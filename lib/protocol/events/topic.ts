@@ -18,6 +18,7 @@
  *                           is null for events without a reader.
  */
 import { LazyMap } from '../../base/lazy.js'
+import { parseJson } from '../../base/parse-json.js'
 import { eventKind, topicOf } from '../kinds/event.js'
 import type { Author } from '../log/author.js'
 import { isSame, type Change } from '../log/change.js'
@@ -272,13 +273,13 @@ export class Topic {
   restore(type: string, id: string, value: string, life: string): boolean {
     const { log, clock } = this.replica
     if (type === 't') {
-      const [number, savedLife, since, met] = JSON.parse(value) as [number, string, number, boolean]
+      const [number, savedLife, since, met] = parseJson(value) as [number, string, number, boolean]
       Object.assign(this, { ownDroppedTo: savedLife === life ? number : 0, since, met })
     } else if (type === 'm') {
-      const [number, seq] = JSON.parse(value) as [number | null, Seq]
+      const [number, seq] = parseJson(value) as [number | null, Seq]
       this.progress.set(id, progressFrom({ number, seq }))
     } else {
-      const [seq, until] = JSON.parse(value) as [Seq, number]
+      const [seq, until] = parseJson(value) as [Seq, number]
       const author = clock() < until ? log.meet(id) : null
       if (author === null) return false
       this.spend(author, seq, until)

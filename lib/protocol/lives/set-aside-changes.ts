@@ -48,7 +48,7 @@ export class SetAsideChanges {
   /** Takes the entries that the journal had at the start. */
   restore(entries: Iterable<readonly [key: string, value: string]>): void {
     for (const [key, value] of entries) {
-      const [kind, text] = JSON.parse(key.slice(1)) as AsideKey
+      const [kind, text] = parseJson(key.slice(1)) as AsideKey
       this.entries.set(key, value)
       this.#names.add(nameKey({ kind, text }))
     }
@@ -133,7 +133,7 @@ export class SetAsideChanges {
     const replica = this.#replica
     const [overAt, known, expire, body, rest = body] = parseJson(value) as Content
     if (!replica.clockSetback.isEarly(replica.clock(), overAt)) return []
-    const [kindName, text, part, id, seq] = JSON.parse(key.slice(1)) as AsideKey
+    const [kindName, text, part, id, seq] = parseJson(key.slice(1)) as AsideKey
     const [kind, author] = [replica.kind(kindName), replica.log.meet(id) as Author]
     this.#remove(key)
     return [{ change: { author, seq, kind, text, part, expire, known, body, from: 0, repairs: null, permit: null }, rest }]
@@ -177,7 +177,7 @@ export class SetAsideChanges {
 
   /** Removes the changes that the clock can now be trusted to have ended. */
   review(): void {
-    for (const [key, value] of this.entries) if (this.#isTrusted((JSON.parse(value) as Content)[0])) this.#remove(key)
+    for (const [key, value] of this.entries) if (this.#isTrusted((parseJson(value) as Content)[0])) this.#remove(key)
     this.#reviewLater()
   }
 

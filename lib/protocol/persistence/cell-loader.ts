@@ -83,7 +83,7 @@ export class CellLoader {
   load(key: string, value: string | null): void {
     const { replica, replica: { log } } = this
     this.flush()
-    const [kindName, text, part, id] = JSON.parse(key.slice(1)) as [string, string, string, string]
+    const [kindName, text, part, id] = parseJson(key.slice(1)) as [string, string, string, string]
     const author = log.meet(id)
     if (author === null) throw invalidCellError(kindName, text)
     if (value === null) {

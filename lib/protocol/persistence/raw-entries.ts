@@ -87,13 +87,13 @@ function cellsOf(entries: Entries): RawCell[] {
   const cells = new Map<string, RawCell & { arrival: number }>()
   for (const [key, value] of [...entries, ...entriesToRedo(ofLetter(entries, 'x'))]) {
     if (key[0] !== 'c' || value === null) continue
-    const [kind, text, part, author] = JSON.parse(key.slice(1)) as [string, string, string, string]
+    const [kind, text, part, author] = parseJson(key.slice(1)) as [string, string, string, string]
     const [seq, expire, body, ...more] = parseJson(value) as [Seq, Expire, unknown, ...unknown[]]
     if (seq <= (cells.get(key)?.seq ?? 0)) continue
     const arrival = typeof more[0] === 'number' ? more[0] : 0
     const sealed = more.at(-1)
     const [number, place] = typeof sealed === 'string' ? sealed.split('.').map(Number) : []
-    const [end = null] = [JSON.parse(entries.get(nameKey({ kind, text })) ?? 'null') as Expire | [Expire]].flat()
+    const [end = null] = [parseJson(entries.get(nameKey({ kind, text })) ?? 'null') as Expire | [Expire]].flat()
     cells.set(key, { kind, text, part, author, seq, expire, body, end, seal: seals.get(String(number)), place, arrival })
   }
   return [...cells.values()].sort((a, b) => a.arrival - b.arrival || a.seq - b.seq)
@@ -105,5 +105,5 @@ function ofLetter(entries: Entries, letter: string): [key: string, value: string
 
 /** Returns the parsed entries of one type, with the rest of their keys. */
 function valuesOf<Value>(entries: Entries, letter: string): [string, Value][] {
-  return ofLetter(entries, letter).map(([key, value]) => [key.slice(1), JSON.parse(value) as Value])
+  return ofLetter(entries, letter).map(([key, value]) => [key.slice(1), parseJson(value) as Value])
 }

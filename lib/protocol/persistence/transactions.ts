@@ -7,6 +7,7 @@
  * entries that no complete batch has yet. The end of the next complete batch removes it.
  */
 import { LazyMap } from '../../base/lazy.js'
+import { parseJson } from '../../base/parse-json.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Replica } from '../replica/replica.js'
@@ -85,5 +86,5 @@ function ownEntriesAfter(replica: Replica, name: Name, arrival: number): Entry[]
 /** Returns the entries in these redo records, oldest first. */
 export function entriesToRedo(records: readonly (readonly [key: string, value: string])[]): Entry[] {
   const numberOf = ([key]: readonly [string, string]): number => Number(key.slice(1))
-  return [...records].sort((a, b) => numberOf(a) - numberOf(b)).flatMap(([, value]) => JSON.parse(value) as Entry[])
+  return [...records].sort((a, b) => numberOf(a) - numberOf(b)).flatMap(([, value]) => parseJson(value) as Entry[])
 }

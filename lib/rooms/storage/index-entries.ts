@@ -9,6 +9,7 @@
  *         and `size` may be null. New items may only be appended.
  */
 import { GossipError, shown } from '../../base/errors.js'
+import { parseJson } from '../../base/parse-json.js'
 import { lifeKey, roomsOwner } from '../../protocol/persistence/entries.js'
 import type { Journal } from '../../protocol/persistence/journal.js'
 
@@ -63,14 +64,14 @@ export function readRows(journal: Journal): Map<string, RoomRow> | null {
   checkHead(found.head)
   const rows = new Map<string, RoomRow>()
   for (const [key, value] of values) {
-    const [digest, isRestored, size, isLeaving, movesTo] = JSON.parse(value) as StoredRow
+    const [digest, isRestored, size, isLeaving, movesTo] = parseJson(value) as StoredRow
     rows.set(key.slice(rowPrefix.length), { digest, isRestored, size: size ?? undefined, isLeaving, movesTo })
   }
   return rows
 }
 
 function checkHead(text: string): void {
-  const [itsOwner, itsFormat] = JSON.parse(text) as unknown[]
+  const [itsOwner, itsFormat] = parseJson(text) as unknown[]
   if (itsOwner !== roomsOwner) {
     const problem = `the journal belongs to the single store ${shown(itsOwner)}, not to rooms`
     throw new GossipError('ERR_JOURNAL', `${problem}; nothing was changed. Give the rooms a journal of their own.`)

@@ -1,6 +1,7 @@
 /**
  * Adversaries that send invalid bytes, malformed messages or floods, or that misuse the connection.
  */
+import { parseJson } from '../../base/parse-json.js'
 import type { AdversaryLink } from './adversary-link.js'
 import type { Behaviour, AdversaryContext, Row } from './context.js'
 
@@ -74,7 +75,7 @@ function invalidValue({ chance }: AdversaryContext): unknown {
     [[]],
     [null],
     { length: 3 },
-    JSON.parse('{"__proto__":{"a":1}}') as unknown,
+    parseJson('{"__proto__":{"a":1}}') as unknown,
     { toJSON: 1 },
     deep(chance.pick([10, 63, 64, 65, 2_000])),
     'x'.repeat(20_000)

@@ -2,6 +2,7 @@
  * Decodes the frames of one direction of a connection, for checks that inspect the traffic.
  */
 import type { Json } from '../../base/json.js'
+import { parseJson } from '../../base/parse-json.js'
 import type { Changes, Frame, Message } from '../../protocol/wire/message.js'
 
 /** A change as it appears on the wire. */
@@ -19,7 +20,7 @@ const decoder = new TextDecoder()
 
 /** Parses the bytes of one frame into its messages. */
 export function messagesIn(bytes: Uint8Array): Message[] {
-  const frame = JSON.parse(decoder.decode(bytes)) as Frame
+  const frame = parseJson(decoder.decode(bytes)) as Frame
   return Array.isArray(frame) ? frame : [frame]
 }
 

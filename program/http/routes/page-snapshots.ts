@@ -1,6 +1,7 @@
 /**
  * Serves `/view`: snapshots of a host for the page, as server-sent events. Slow readers skip some.
  */
+import { parseJson } from '../../../lib/base/parse-json.js'
 import { fillingOf } from '../../../lib/host/core/inspect.js'
 import type { Doubt } from '../../../lib/host/core/coherence.js'
 import { unfollowedPeers } from '../../../lib/host/core/inspect.js'
@@ -121,7 +122,7 @@ function changeLine(store: Store, { number, at, change: { host, kind, name: give
 }
 
 function eventLine({ number, at, host, name, json }: HeardItem): TailLine {
-  const { args } = JSON.parse(json) as { args: unknown }
+  const { args } = parseJson(json) as { args: unknown }
   return { number, at, host, from: null, kind: 'event', name: cut(name), text: cut(JSON.stringify(args)) }
 }
 

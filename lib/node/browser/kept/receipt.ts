@@ -5,6 +5,7 @@
  * rewrite. It is never ahead.
  */
 import { isCount } from '../../../base/limits.js'
+import { parseJson } from '../../../base/parse-json.js'
 import type { Author } from '../../../protocol/log/author.js'
 import type { Writes } from '../../../protocol/sync/holding.js'
 import type { Journal } from '../../../protocol/persistence/journal.js'
@@ -24,7 +25,7 @@ export class Receipt {
   load(text: string | null): void {
     this.#stored = text
     try {
-      this.#seqs = new Map((JSON.parse(text ?? '') as Pair[]).filter(([, seq]) => isCount(seq)))
+      this.#seqs = new Map((parseJson(text ?? '') as Pair[]).filter(([, seq]) => isCount(seq)))
     } catch {
       this.#seqs = new Map()
     }
