@@ -83,6 +83,8 @@ export class GraphRunner {
       freeze: () => void (this.#isFrozen = true),
       close: () => listener.close()
     })
+    // Most of the people whom a reader follows do not follow it back, and take none of its writes.
+    core.lostWrites.overlookChoices(({ name }) => name.text === friendsName(signing.lists.own))
     // The store's constructor has not returned yet.
     core.time.soon(() => this.#publish())
   }

@@ -7,7 +7,8 @@
  *    `ready`; or if a dial was refused.
  * 2. It is not meant for a peer from which the program keeps it, by `send: false` or `authorize`.
  * 3. It is *lost* if it was meant for a peer, and neither a journal nor any peer has it.
- * 4. The event `undelivered` names the peers. Without a listener, a warning names them.
+ * 4. The event `undelivered` names the peers. Without a listener, a warning names them, unless the
+ *    host only reads: all of its writes choose what it reads, as a follow does.
  */
 import { warnBeforeExit } from '../../base/before-exit.js'
 import { isServerMissing } from '../../base/failure-warnings.js'
@@ -50,10 +51,17 @@ export class LostWrites {
   #lastPeer: Recipient | null = null
   /** Whether a listener has heard at the exit of all writes so far. It may close or dial then. */
   #isTold = false
+  /** Whether a write only chooses what this host reads; null if none does. */
+  #isChoice: Counts | null = null
   #filterCallsLeft = 0
   #cancelWarning: (() => void) | null = null
 
   constructor(private readonly core: Core) {}
+
+  /** Names the writes that only choose what this host reads, for rule 4. */
+  overlookChoices(isChoice: Counts): void {
+    this.#isChoice = isChoice
+  }
 
   /** Call when a peer has identified itself. An expected one succeeds those that have gone. */
   connected({ peer, options }: Session): void {
@@ -121,7 +129,7 @@ export class LostWrites {
       const peers = this.#undelivered(missing, isKept)
       const [first] = peers
       core.ackWaiter?.close(missing.length + peers.length === 0)
-      if (first === undefined || this.#isTold || this.#emit(peers) || isKept) return onTold()
+      if (first === undefined || this.#isTold || this.#emit(peers) || isKept || this.#onlyReads()) return onTold()
       const text = lossAtClose(this.#lossOf(peers, failureOf(first)), causeOf(first))
       const tell = (): void => {
         // A program that closes both ends in one turn expects neither to take more writes.
@@ -139,7 +147,8 @@ export class LostWrites {
   /** Call after each change. */
   changed(): void {
     this.#isTold = false
-    if (this.#cancelWarning === null) this.reviewExit()
+    // A host that has only read so far has planned no text.
+    if (this.#cancelWarning === null || this.#isChoice !== null) this.reviewExit()
   }
 
   /** Plans or cancels the check at the exit. It runs often, so it calls no filter. */
@@ -148,7 +157,7 @@ export class LostWrites {
     this.#cancelWarning = null
     if (!this.#canLoseAtExit()) return
     const peer = this.#firstUnfiltered()
-    const textIfCollected = peer === undefined ? null : lossAtExit(this.#lossOf([peer]))
+    const textIfCollected = peer === undefined || this.#onlyReads() ? null : lossAtExit(this.#lossOf([peer]))
     this.#cancelWarning = warnBeforeExit(realTime, this.#atExit.bind(this), textIfCollected)
   }
 
@@ -163,8 +172,9 @@ export class LostWrites {
     const { ackWaiter, replica: { sessions: { absent } } } = this.core
     if (!this.#canLoseAtExit() || this.#isKept(absent.values())) return null
     const peers = this.#undelivered([...absent.keys()], false)
+    if (peers.length === 0 || this.#emit(peers) || this.#onlyReads()) return null
     // A pending call of `settled` prints its own warning.
-    return peers.length === 0 || this.#emit(peers) || ackWaiter?.isWaiting === true ? null : lossAtExit(this.#lossOf(peers))
+    return ackWaiter?.isWaiting === true ? null : lossAtExit(this.#lossOf(peers))
   }
 
   /**
@@ -215,6 +225,12 @@ export class LostWrites {
   #isKept(holders: Iterable<Peer | null | undefined>, matters?: Counts): boolean {
     const { replica } = this.core
     return replica.writer?.failure === null || hasWrites(replica, holders, matters)
+  }
+
+  #onlyReads(): boolean {
+    const { log, own } = this.core.replica
+    const isChoice = this.#isChoice
+    return isChoice !== null && lastWrites(log.livesOf(own.host), (change) => isLasting(change) && !isChoice(change)).size === 0
   }
 
   /** Emits the event, and returns whether it had a listener. A `once` is gone afterwards. */
