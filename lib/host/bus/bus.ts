@@ -76,7 +76,7 @@ export class Bus<E extends EventMap<E> = AnyEvents> extends Shown implements Pic
           // A bus that only emits or relays misses nothing.
           const isRead = this.listeners.all.size + this.patterns.length > 0 || this.stream.isRead
           if (this.stream.hasListeners('gap')) this.stream.emit('gap', gap)
-          else if (isRead) warnOfGap(core, replay, gap, 'listen to the event gap of bus.stream')
+          else if (isRead) warnOfGap(core, replay, gap, 'bufferMax', 'listen to the event gap of bus.stream')
         },
         drop: ({ author, body }, isLost) => {
           if (isLost) this.stream.emit('drop', argsOf(body) as Emitted, author.host)

@@ -5,10 +5,10 @@
  * A flood is a subscriber of a core. Each message is a change, so it uses the same streams and
  * sessions as a store.
  */
-import { warnOfGap } from '../core/data-warnings.js'
 import { Attached } from '../core/attached.js'
 import type { Core } from '../core/core.js'
 import { createCore } from '../core/create.js'
+import { warnOfGap } from '../core/data-warnings.js'
 import { hostOf } from '../core/options.js'
 import type { PeerListeners } from '../core/subscriber.js'
 import { TopicChannel } from './topic-channel.js'
@@ -85,7 +85,7 @@ export class Flood<Message = Json> extends Attached<FloodEvents> {
       hear: (event) => this.receive(argsOf(event.body), event),
       gap: (gap) => {
         if (onGap !== undefined) this.call(() => onGap(gap))
-        else if (onMessage !== undefined) warnOfGap(this.core, replay, gap, 'pass the option onGap')
+        else if (onMessage !== undefined) warnOfGap(this.core, replay, gap, 'capacity', 'pass the option onGap')
       },
       recall: (event) => this.keep(argsOf(event.body), event),
       move: (event, now) => this.kept.move(event, now),

@@ -1,14 +1,33 @@
 /**
  * Words the warnings about data that does not arrive, for programs without a listener.
  */
-import { shown } from '../../base/errors.js'
+import { isGossipError, shown } from '../../base/errors.js'
 import { warnOnce } from '../../base/warn.js'
 import type { Gap } from '../../protocol/events/topic-readers.js'
-import { refusalOf, textOf } from '../waits/why-waiting.js'
+import { refusalOf } from '../waits/why-waiting.js'
 import type { Core } from './core.js'
 import type { PeerView } from './peer-view.js'
 
-const hintAt = (event: string): string => `listen to a store's event ${event}`
+const hintAt = (event: string): string => `listen to the event ${event} of the store, or of the core from createGossip`
+
+/** The limits whose excess a refusal's code stands for. */
+const limitsByCode: Readonly<Record<string, string>> = {
+  name: 'nameBytesMax',
+  part: 'partBytesMax',
+  body: 'bodyBytesMax, depthMax or digitsMax',
+  room: 'cellsMax or bytesMax',
+  unknown: 'unknownBytesMax',
+  authors: 'authorsMax or livesMax',
+  elements: 'elementsMax',
+  share: 'authorBytesMax'
+}
+
+/** Null for a code without a short remedy. `at` is the refusing host. */
+function remedyOf(code: string, at: string): string | null {
+  if (Object.hasOwn(limitsByCode, code)) return `If those changes are intended, raise the limit ${limitsByCode[code]} at ${at}.`
+  if (code === 'right') return `If those changes are intended, allow them in the option authorize at ${at}.`
+  return code === 'disk' ? `Free or repair the disk of ${at}.` : null
+}
 
 /**
  * Two refusals are intended: those by this host's own `authorize`, and those of changes that this
@@ -19,8 +38,9 @@ export function warnOfRefusal(core: Core, { peer, code, by }: { peer: PeerView; 
   if (code === 'impostor' || (by === 'us' && (code === 'right' || code === 'disk'))) return
   if (by === 'peer' && !sessions.with(peer.host).some((one) => one.peer !== null && one.peer.lagOf(own) > 0)) return
   const [us, them] = [shown(core.host), `peer ${shown(peer.host)}`]
-  const what = by === 'us' ? `${us} refuses changes of ${them}` : `${them} refuses changes of ${us}`
-  warnOnce(core, by === 'us' ? code : by, textOf([refusalOf(what, new Map([[code, 1]]))]), hintAt('refused'))
+  const [at, from] = by === 'us' ? [us, them] : [them, us]
+  const { problem, remedy } = refusalOf(`${at} refuses changes of ${from}`, new Map([[code, 1]]))
+  warnOnce(core, `refused ${by === 'us' ? code : 'by a peer'}`, `${problem} ${remedyOf(code, at) ?? remedy}`, hintAt('refused'))
 }
 
 /** The other obstacles are choices of the user, pass by themselves, or have an event of their own. */
@@ -29,8 +49,11 @@ export function warnOfObstacle(core: Core, { host, obstacle }: PeerView): void {
   if (obstacle === 'expired') warnOnce(core, obstacle, text, hintAt('obstacle'))
 }
 
-export function warnOfJournal(core: Core, { message }: Error): void {
-  const text = `${shown(core.host)} takes no writes while its journal cannot be written: ${message}`
+export function warnOfJournal(core: Core, error: Error): void {
+  const { message } = error
+  // The errors of this package name their own remedy.
+  const remedy = isGossipError(error) ? '' : ' Free or repair the disk. The journal is tried again automatically.'
+  const text = `${shown(core.host)} takes no writes while its journal cannot be written: ${message.replace(/\.$/, '')}.${remedy}`
   warnOnce(core, 'unwritable', text, hintAt('unwritable'))
 }
 
@@ -47,9 +70,13 @@ export function warnOfUnrepaired(core: Core, name: string | null): void {
   warnOnce(core, 'unrepaired', text)
 }
 
-/** A reader that replays asks only for what is still kept, so a gap at an author's start is no loss. */
-export function warnOfGap(core: Core, replay: boolean, { host, from, to }: Gap, hint: string): void {
-  const text = `${shown(core.host)} has missed ${to - from + 1} events or messages of ${shown(host)}, ` +
-    'because no peer keeps them any more, or they are too large.'
+/**
+ * A reader that replays asks only for what is still kept, so a gap at an author's start is no loss.
+ * `limit` names the number of events that a host keeps.
+ */
+export function warnOfGap(core: Core, replay: boolean, { host, from, to }: Gap, limit: string, hint: string): void {
+  const text = `${shown(core.host)} has missed ${to - from + 1} events or messages of ${shown(host)}. ` +
+    `If it was away or too slow, raise the limits ${limit}, bufferMs and bufferBytesMax at the other hosts. ` +
+    'If they were too large, set the same bodyBytesMax everywhere.'
   if (!replay || from > 1) warnOnce(core, 'gap', text, hint)
 }

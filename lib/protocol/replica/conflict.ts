@@ -8,6 +8,7 @@
  * that sorts higher by `compared` in lib/protocol/kinds/content-hash.ts. Only the author knows which one is real,
  * and writes that one again with a new seq.
  */
+import { BoundedMap } from '../../base/bounded-map.js'
 import { compared } from '../kinds/content-hash.js'
 import type { Kind } from '../kinds/kind.js'
 import type { Change } from '../log/change.js'
@@ -23,7 +24,10 @@ const seqsMax = Number.MAX_SAFE_INTEGER / 2
 /** If a peer has changed a value this many times in a row, it will do so again. */
 const rewritesMax = 3
 
-/** By the seq of a rewritten change: how often its value was rewritten. It outlives the audit, after which all seems equal. */
+/**
+ * By the seq of a rewritten change: how often its value was rewritten. The counts outlive the audit
+ * and its session, because after each rewrite all seems equal for a moment.
+ */
 const rewritesByAuthor = /* @__PURE__ */ new WeakMap<object, Map<number, number>>()
 
 /** Few values are ever rewritten, but a peer could cause many. */
@@ -43,10 +47,10 @@ export class Conflicts {
     if (order < 0) replica.soon(() => replica.dropSuperseded(kind, held))
     if (author !== replica.own) return order > 0
     if (order === 0 || !replica.isWritable) return false
-    const counts = rewritesByAuthor.get(author) ?? new Map<number, number>()
+    const counts = rewritesByAuthor.get(author) ?? new BoundedMap<number, number>(countedMax)
     const rewrites = (counts.get(seq) ?? 0) + 1
     counts.delete(seq)
-    if (counts.size < countedMax) rewritesByAuthor.set(author, counts.set(replica.nextSeq, rewrites))
+    rewritesByAuthor.set(author, counts.set(replica.nextSeq, rewrites))
     if (rewrites === rewritesMax) replica.listener.unrepaired?.(name.text)
     replica.write(kind, name.text, part, null, held.body)
     return false
