@@ -65,10 +65,11 @@ export class Listeners {
   }
 }
 
-export class Emitter<E extends { error: [error: unknown, ...more: unknown[]] } & { [K in keyof E]: unknown[] }> extends Shown {
+export abstract class Emitter<E extends { error: [error: unknown, ...more: unknown[]] } & { [K in keyof E]: unknown[] }>
+  extends Shown {
   private readonly listeners = new Listeners()
-  /** @internal If a subclass lists its events here, an unheard failure causes a warning, and so does a listener of any other event. */
-  protected readonly eventNames: Pick<EventNameCheck<E>, 'check' | 'unheard'> | null = null
+  /** @internal The table of this class's events, which says for each what happens if nothing listens. */
+  protected abstract readonly eventNames: EventNameCheck<E, never>
 
   /** The value that `JSON.stringify` and `console.log` show, instead of the internal state. */
   toJSON(): unknown {
@@ -78,14 +79,14 @@ export class Emitter<E extends { error: [error: unknown, ...more: unknown[]] } &
   /** Calls `listener` each time `event` is emitted. A misspelt event name prints a warning. */
   on<K extends keyof E>(event: K, listener: Listener<this, E[K]>): this {
     this.listeners.add(event, listener)
-    this.eventNames?.check(event)
+    this.eventNames.check(event)
     return this
   }
 
   /** Calls `listener` for the next `event` only. */
   once<K extends keyof E>(event: K, listener: Listener<this, E[K]>): this {
     this.listeners.add(event, listener, { isOnce: true })
-    this.eventNames?.check(event)
+    this.eventNames.check(event)
     return this
   }
 
@@ -117,7 +118,8 @@ export class Emitter<E extends { error: [error: unknown, ...more: unknown[]] } &
 
   /** @internal */
   emit<K extends keyof E>(event: K, ...args: E[K]): void {
-    if (!this.isHeard(event)) this.eventNames?.unheard(this, event, args)
+    const warnOf = this.eventNames.warningOf(event)
+    if (warnOf !== undefined && !this.isHeard(event)) warnOf(this, ...args)
     this.listeners.notify(this, event, args, (error) => (event === 'error' ? throwLater(error) : this.reportError(error)))
   }
 

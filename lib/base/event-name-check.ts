@@ -1,6 +1,6 @@
 /**
- * Lists the events of an emitter, each with what happens if nothing listens. So no event can be added
- * without a decision on whether it is a failure.
+ * Lists the events of an emitter, each with what happens if nothing listens. So no event can be
+ * added without a decision on whether it is a failure.
  *
  * Also warns when a user listens to an event that the emitter does not have, such as a misspelt one.
  * It is no error, and the listener is added: released versions accept any name, and a program may
@@ -45,10 +45,10 @@ export class EventNameCheck<E, Self = object> {
     private readonly advice = ''
   ) {}
 
-  /** Call it for an event that nothing listens to. */
-  unheard(emitter: object, event: keyof E, args: unknown[]): void {
+  /** Returns the function that warns of `event`, if the table has one. It runs at each `emit`. */
+  warningOf(event: keyof E): ((emitter: object, ...args: unknown[]) => void) | undefined {
     const rule = this.names[event] as Unheard<object, unknown[]> | undefined
-    if (typeof rule === 'function' && Object.hasOwn(this.names, event)) rule(emitter, ...args)
+    return typeof rule === 'function' && Object.hasOwn(this.names, event) ? rule : undefined
   }
 
   /** Warns if `event` is unknown. A symbol is always a program's own event. */

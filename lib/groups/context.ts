@@ -47,6 +47,8 @@ export class GroupsContext {
   /** The instants at which a review is due. The alarm knows only the next. */
   readonly #deadlines = new Set<number>()
   readonly #waiters: Waiters
+  /** The pending calls whose timeout will tell of a failed dial. */
+  #timedWaits = 0
   readonly #tabs: TabChannel
 
   constructor(readonly device: Device, readonly given: GroupsOptions, private readonly listener: ContextListener) {
@@ -70,7 +72,7 @@ export class GroupsContext {
 
   /** Whether the user learns of failed dials: by a subscription, or by the error of a pending call. */
   get isShown(): boolean {
-    return this.listener.isShown() || this.#waiters.size > 0
+    return this.listener.isShown() || this.#timedWaits > 0
   }
 
   randomName(): string {
@@ -122,7 +124,10 @@ export class GroupsContext {
     const leftMs = timeoutMs === undefined ? undefined : Math.max(0, startedAt + timeoutMs - now)
     // The alarm does not keep a process running, but a caller that waits must.
     const release = this.time.after(foreverMs, ignore)
-    return this.#waiters.waitUntil(condition, { timeoutMs: leftMs, onTimeout }).finally(release)
+    const timed = leftMs === undefined ? 0 : 1
+    this.#timedWaits += timed
+    const onEnd = (): void => void (this.#timedWaits -= timed)
+    return this.#waiters.waitUntil(condition, { timeoutMs: leftMs, onTimeout, onEnd }).finally(release)
   }
 
   close(): void {

@@ -9,14 +9,16 @@ import type { BusOptions, HearOptions } from '../host/bus/options.js'
 import { checkOptions, type Rules } from '../base/option-rules.js'
 import { hostOf } from '../host/core/options.js'
 import { GossipError, misuse, shown } from '../base/errors.js'
+import { tooManyStreams } from '../base/connection-failures.js'
 import { warnOfFailure } from '../base/failure-warnings.js'
 import { isObject } from '../base/json.js'
 import { limits as defaults } from '../base/limits.js'
+import { warnOnce } from '../base/warn.js'
 import { tcp } from '../transport/tcp.js'
 import type { OwnTransport, Transport } from '../transport/transport.js'
 import { writeIp } from '../transport/uri.js'
 import { nodePlatform } from './create.js'
-import { warnOfLinks } from './links/link-warnings.js'
+import { warnOfBackoff, warnOfDisconnect, type WarningNode } from './links/link-warnings.js'
 import { GossipNode } from './node.js'
 import type { NodeOptions } from './options.js'
 import type { NodePeer } from './links/peers.js'
@@ -111,13 +113,18 @@ export class NodeBus<E extends EventMap<E> = AnyEvents> extends Bus<E> {
     super(node.core, options)
     const { host, core } = node
     // The user cannot listen to the node, so the listeners of `stream` count.
-    const listened = { host, core, hasListeners: () => this.stream.hasListeners('backoff') }
-    node.on('refused', (_, address, error) => {
+    const hasListeners = (event: 'backoff' | 'disconnect'): boolean => this.stream.hasListeners(event)
+    const listened = (): WarningNode => ({ host, core, closing: node.closing, hasListeners })
+    node.on('refused', (limit, address, error) => {
       const subject = `${host} refused ${address ?? 'a connection'}`
-      if (error !== undefined) warnOfFailure(error, { host: core, subject, hint: 'listen to the event error of its stream' })
+      if (error === undefined) warnOnce(core, 'full', `${subject}: ${tooManyStreams({ limit }).message}`)
+      else warnOfFailure(error, { host: core, subject, hint: 'listen to the event error of its stream' })
+    })
+    node.on('disconnect', (peer, error) => {
+      if (!hasListeners('disconnect')) warnOfDisconnect(listened(), peer, error)
     })
     node.on('backoff', (hostOrUri, wait) => {
-      warnOfLinks(listened, 'backoff', [hostOrUri, wait])
+      if (!hasListeners('backoff')) warnOfBackoff(listened(), hostOrUri, wait)
       this.stream.emit('backoff', hostOrUri, wait)
     })
     node.on('error', (error) => this.stream.reportError(error))

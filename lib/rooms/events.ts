@@ -1,10 +1,11 @@
 /**
  * Defines what rooms tell their user: events, and the rooms that are not in sync yet.
  */
-import type { GossipError, SessionError } from '../base/errors.js'
+import { shown, type GossipError, type SessionError } from '../base/errors.js'
 import { EventNameCheck } from '../base/event-name-check.js'
 import type { ClockAlarm } from '../host/core/events.js'
 import type { Filling } from '../host/core/history-watch.js'
+import type { Warnings } from './warnings.js'
 
 /**
  * Why a wanted room is not in sync with a stream's peer.
@@ -61,18 +62,18 @@ export type RoomsEvents = {
 export type Report = <K extends keyof RoomsEvents>(event: K, ...args: RoomsEvents[K]) => void
 
 /** @internal */
-export const roomsEvents = /* @__PURE__ */ new EventNameCheck<RoomsEvents>(
+export const roomsEvents = /* @__PURE__ */ new EventNameCheck<RoomsEvents, { readonly warnings: Warnings }>(
   'rooms',
   {
     change: 'news',
-    forbidden: 'ownRule',
-    stalled: 'ownRule',
-    refused: 'ownRule',
-    filling: 'ownRule',
-    clock: 'ownRule',
+    forbidden: ({ warnings }, room) => warnings.tellPending('forbidden', room),
+    stalled: ({ warnings }, room) => warnings.tellPending('stalled', room),
+    refused: ({ warnings }, { code, message }, name) => warnings.tell('refused', name, message, code),
+    filling: ({ warnings }, { message }, name) => warnings.tell('filling', name, message),
+    clock: ({ warnings }, { message }, name) => warnings.tell('clock', name, message),
     reopen: 'news',
     close: 'news',
-    error: 'ownRule'
+    error: ({ warnings }, error, name) => warnings.tell('error', name, error instanceof Error ? error.message : shown(error))
   },
   'The events about peers are on the store of each room.'
 )

@@ -73,7 +73,8 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   readonly loader: RoomLoader
   /** @internal Called at each write of this host to a room, apart from presence. */
   readonly writeListeners = new Set<() => void>()
-  private readonly warnings: Warnings
+  /** @internal */
+  readonly warnings: Warnings
   private readonly releases = new PendingReleases()
   private readonly rightsReview: RightsReview = new RightsReview(this)
   /** @internal Undefined until the first client. */
@@ -320,10 +321,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   }
 
   /** @internal Emits an event. A problem without a listener becomes a warning. */
-  readonly report: Report = (event, ...args) => {
-    if (this.hasListeners(event)) this.emit(event, ...(args as never))
-    else this.warnings.tell(event, args)
-  }
+  readonly report: Report = (event, ...args) => this.emit(event, ...args)
 
   /** @internal Reports the error of a listener. */
   override emitError(error: unknown): boolean {

@@ -1,42 +1,38 @@
 /**
- * Turns the rooms' events about problems into process warnings, for programs without a listener.
+ * Words the warnings of rooms, for programs without a listener.
  *
  * An error without a listener must not end the process, because one bad room would stop all others.
  */
-import { shown } from '../base/errors.js'
 import type { Time } from '../base/time.js'
-import { warn } from '../base/warn.js'
-import type { RoomsEvents } from './events.js'
+import { shown } from '../base/errors.js'
+import { warn, WarningPace } from '../base/warn.js'
+import type { PendingReason, PendingRoom, RoomsEvents } from './events.js'
 
-/** Each kind of problem brings one warning in this time. A peer can cause some of them at will. */
-const quietMs = 60_000
+/** The cause and the remedy, for a room whose `error` does not give them. */
+const pendingTexts: Partial<Record<PendingReason, string>> = {
+  forbidden: "The peer's option allow must admit this room.",
+  limit: "Sync fewer rooms, or raise the peer's limits wantsMax, allWantsMax, createdMax or roomsMax.",
+  busy: 'One end has too many rooms open or loading. If this lasts, open fewer rooms at a time, or raise its limits.',
+  failed: "One end cannot load the room. See the peer's log.",
+  unfinished: "The peer has not taken all changes. See peers() of the room's store."
+}
 
 export class Warnings {
-  readonly #warnedAt = new Map<string, number>()
+  readonly #pace: WarningPace
 
-  constructor(private readonly host: string, private readonly time: Time) {}
-
-  tell<K extends keyof RoomsEvents>(event: K, args: RoomsEvents[K]): void {
-    if (event === 'error') {
-      const [error, name] = args as RoomsEvents['error']
-      this.#warn(event, event, name, error instanceof Error ? error.message : shown(error))
-    } else if (event === 'refused') {
-      const [{ code, message }, name] = args as RoomsEvents['refused']
-      this.#warn(event, code, name, message)
-    } else if (event === 'filling' || event === 'clock') {
-      const [{ message }, name] = args as RoomsEvents['filling' | 'clock']
-      this.#warn(event, event, name, message)
-    } else if (event === 'forbidden' || event === 'stalled') {
-      const [{ name, stream, reason, error }] = args as RoomsEvents['stalled']
-      this.#warn(event, reason, name, `it is not in sync with ${stream ?? 'a peer'}: ${error?.message ?? `${reason}.`}`)
-    }
+  constructor(private readonly host: string, time: Time) {
+    this.#pace = new WarningPace(time)
   }
 
-  #warn(event: string, kind: string, name: string | null, text: string): void {
-    const now = this.time.now()
-    if (now < (this.#warnedAt.get(kind) ?? -Infinity) + quietMs) return
-    this.#warnedAt.set(kind, now)
+  /** Each `cause` brings one warning a minute, in whichever room. `name` is that of the room. */
+  tell(event: keyof RoomsEvents, name: string | null, text: string, cause: string = event): void {
+    if (!this.#pace.take(cause)) return
     const subject = name === null ? 'the rooms' : `room ${shown(name)}`
     warn(`${subject} of "${this.host}": ${text} Listen to the rooms' event "${event}", to hear of each case.`)
+  }
+
+  tellPending(event: 'forbidden' | 'stalled', { name, stream, reason, error }: PendingRoom): void {
+    const why = error?.message ?? `${reason}. ${pendingTexts[reason] ?? ''}`
+    this.tell(event, name, `it is not in sync with ${stream ?? 'a peer'}: ${why}`, reason)
   }
 }

@@ -8,11 +8,18 @@ import { promisify } from 'node:util'
 import test from 'tape'
 import { createBus, createStore, link } from '../../index.js'
 import { Emitter, type Events } from '../../lib/base/emitter.js'
+import { EventNameCheck } from '../../lib/base/event-name-check.js'
 import { slow } from '../support/slow.js'
 
 type Told = Events & { word: [word: string, count: number]; silence: [] }
 
 class Speaker extends Emitter<Told> {
+  protected override readonly eventNames = new EventNameCheck<Told>('a speaker', {
+    word: 'news',
+    silence: 'news',
+    error: 'ownRule'
+  })
+
   say(word: string, count = 1): void {
     this.emit('word', word, count)
   }
@@ -180,7 +187,11 @@ test("reports a callback's exception like a listener's", (t) => {
 async function fate(program: string): Promise<string> {
   const source = `
     import { Emitter } from './lib/base/emitter.ts'
-    class Speaker extends Emitter { say(...args) { this.emit(...args) } }
+    import { EventNameCheck } from './lib/base/event-name-check.ts'
+    class Speaker extends Emitter {
+      eventNames = new EventNameCheck('a speaker', { word: 'news', error: 'ownRule' })
+      say(...args) { this.emit(...args) }
+    }
     const speaker = new Speaker()
     process.on('uncaughtException', (error) => console.log('uncaught ' + error.message))
     ${program}

@@ -3,7 +3,7 @@
  */
 import { Emitter, type Events } from '../../base/emitter.js'
 import { EventNameCheck } from '../../base/event-name-check.js'
-import { GossipError, isGossipError, misuse, wrongOption } from '../../base/errors.js'
+import { GossipError, isGossipError, misuse, shown, wrongOption } from '../../base/errors.js'
 import { quietDialsMax, warnOfDial } from '../../base/failure-warnings.js'
 import { isObject, type Json } from '../../base/json.js'
 import { checkKeys } from '../../base/check-keys.js'
@@ -12,7 +12,7 @@ import { selectionOf, type Query, type QueryByName } from '../../base/query.js'
 import type { IfTyped, IfUntyped, NameIn, NameUnder, RegisterName, RegisterValue, Schema, ValueUnder } from '../../base/schema.js'
 import type { Time } from '../../base/time.js'
 import { durationAdvice } from '../../base/typos.js'
-import { warn, warnOnce } from '../../base/warn.js'
+import { warnOnce } from '../../base/warn.js'
 import type { Backoff, ServerLink } from './server-link.js'
 import type { Write } from './pending-writes.js'
 import { isPath, urlOf, type Connect } from './address.js'
@@ -85,12 +85,19 @@ export type ClientEvents = Events & {
   backoff: [address: string, wait: Backoff]
 }
 
-const rightsNote = " The server's option authorize must allow it. Its rights sets, delete and expire are off by default."
+/** A server chooses its codes, so the refusals with one remedy count as one cause. */
+function remedyOf(code: string): string {
+  if (code === 'ERR_RIGHT')
+    return "The server's option authorize must allow it. Its rights sets, delete and expire are off by default."
+  return code === 'ERR_VERSION' ? "Update the server's pull-gossip." : "Write less, or raise the server's limits."
+}
 
-const stallText = 'some writes, and settled(), wait for the server that first got them. They become unsure after a day. ' +
-  'Let a server keep its host name and its journal when it restarts.'
+const journalAdvice = 'Let the server keep its host name and its journal when it restarts.'
 
-const clientEvents = /* @__PURE__ */ new EventNameCheck<ClientEvents>(
+const stallText =
+  `some writes, and settled(), wait for the server that first got them. They become unsure after a day. ${journalAdvice}`
+
+const clientEvents = /* @__PURE__ */ new EventNameCheck<ClientEvents, { closing: unknown }>(
   'a client',
   {
     coherent: 'news',
@@ -98,11 +105,19 @@ const clientEvents = /* @__PURE__ */ new EventNameCheck<ClientEvents>(
     refused: (client, { name }, code) => {
       // A short-lived write may expire on its way, which is no failure at a store either.
       if (code === 'ERR_EXPIRED') return
-      const text = `a write to "${name}" was refused with ${code}, and undone.${code === 'ERR_RIGHT' ? rightsNote : ''}`
-      warnOnce(client, code, text, 'listen to the event refused')
+      const remedy = remedyOf(code)
+      warnOnce(
+        client,
+        remedy,
+        `a write to ${shown(name)} was refused with ${shown(code)}, and undone. ${remedy}`,
+        'listen to the event refused'
+      )
     },
     unsure: (client) => {
-      warnOnce(client, 'unsure', 'the server has lost track of some writes, so they may be lost.', 'listen to the event unsure')
+      const text = client.closing === undefined
+        ? `the server has lost track of some writes, so they may be lost. ${journalAdvice}`
+        : 'the client has closed before the server confirmed its latest writes, so they may be lost. Await settled() before close(), or pass the option keep.'
+      warnOnce(client, text, text, 'listen to the event unsure')
     },
     backoff: (host, _, { error, failures }) => {
       // A function in `connect` may need the network, and a server may begin a new life.
@@ -145,7 +160,8 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
   /** The checks of the pending calls of `ready` and `settled`. */
   private readonly waits = new Set<() => void>()
   private readonly time: Time
-  private closing: Promise<void> | undefined
+  /** @internal */
+  closing: Promise<void> | undefined
 
   /** @internal */
   constructor(options: ClientOptions, scope: Scope, time: Time) {
@@ -161,7 +177,7 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
       { connect: canDial ? connect : undefined, Socket, keep: canKeep(scope) ? keep : undefined, scope, time },
       {
         refused: (write, code) => this.reportRefusal(write, code),
-        unsure: (writes) => this.onUnsure(writes),
+        unsure: (writes) => this.emit('unsure', writes),
         stall: () => warnOnce(this, 'stall', stallText),
         backoff: (address, backoff) => this.emit('backoff', address, backoff),
         error: (error) => this.reportError(error),
@@ -337,14 +353,6 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
       this.review()
     }
     return (this.closing ??= isDone() ? end() : this.wait('closed', { timeoutMs: closeMs }, isDone).then(end, end))
-  }
-
-  private onUnsure(writes: Write[]): void {
-    if (this.closing === undefined || this.hasListeners('unsure')) this.emit('unsure', writes)
-    else
-      warn(
-        'the client has closed before the server confirmed its latest writes, so they may be lost. Await settled() before close(), or pass the option keep.'
-      )
   }
 
   /** Returns the handle on a name. `empty` is its value without a row. */

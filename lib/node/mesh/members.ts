@@ -41,7 +41,6 @@ export type MeshContext = {
   transports: Transports
   /** Whether the node tells its addresses and dials members. Otherwise it only keeps the list. */
   isActive: boolean
-  warn: (message: string) => void
 }
 
 /** The mesh of a node. */

@@ -210,10 +210,10 @@ export class Mesh implements MemberNode, NodeMesh {
 
   /** Reports each problem once, because strangers can cause some. */
   #report(problem: MeshProblem, what: string): void {
-    const { core, links: { node }, warn } = this.context
+    const { core, links: { node } } = this.context
     if (this.#reported.has(problem)) return
     this.#reported.add(problem)
     const message = `The mesh of ${core.host}: ${what}`
-    core.time.soon(() => (node.hasListeners('meshProblem') ? node.emit('meshProblem', problem, message) : warn(message)))
+    core.time.soon(() => node.emit('meshProblem', problem, message))
   }
 }

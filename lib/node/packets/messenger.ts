@@ -5,8 +5,10 @@ import { call, check } from '../../base/option-rules.js'
 import { coreRules } from '../../host/core/options.js'
 import type { PendingPacket } from './outbox.js'
 import { Emitter } from '../../base/emitter.js'
-import { wrongOption } from '../../base/errors.js'
+import { isGossipError, wrongOption } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
+import { WarningPace } from '../../base/warn.js'
+import type { Core } from '../../host/core/core.js'
 import type { Reply } from '../../protocol/wire/message.js'
 import { canCarry, Channel, type SendResult } from './channel.js'
 import { nodeEvents, type NodeEvents } from '../events.js'
@@ -18,6 +20,9 @@ import type { Answerer, AskOptions, PendingQuestions } from './pending-questions
 export abstract class Messenger extends Emitter<NodeEvents> {
   /** @internal */
   protected override readonly eventNames = nodeEvents
+  abstract readonly host: string
+  /** @internal */
+  abstract readonly core: Core
   /** @internal */
   abstract readonly links: Links
   /** @internal */
@@ -27,6 +32,7 @@ export abstract class Messenger extends Emitter<NodeEvents> {
   /** @internal The result of `close`; null while the node is open. */
   closing: Promise<void> | null = null
   private readonly channels = new Map<string, Channel>()
+  private pace: WarningPace | undefined
 
   /** @internal */
   constructor(private readonly platform: Platform) {
@@ -83,7 +89,7 @@ export abstract class Messenger extends Emitter<NodeEvents> {
    * Sets the function that answers the questions of other hosts; null removes it.
    *
    * If the function throws, the asking host gets `ERR_ANSWER`, and this node emits `error`. Without
-   * a listener for `error`, that becomes a process warning.
+   * a listener for `error`, that becomes a process warning, at most once a minute.
    *
    * @throws GossipError `ERR_OPTION`
    */
@@ -121,9 +127,11 @@ export abstract class Messenger extends Emitter<NodeEvents> {
     else if (!this.questions.handleLost(host, pending)) this.emit('lost', host, packet, wasSent)
   }
 
-  /** @internal Emits an error that must not end the process. Without a listener, warns instead. */
+  /** @internal Emits an error that must not end the process. Without a listener, warns once a minute. */
   warn(error: unknown): void {
-    if (!this.emitError(error)) this.platform.warn(error)
+    if (this.emitError(error)) return
+    this.pace ??= new WarningPace(this.core.time)
+    if (this.pace.take(isGossipError(error) ? error.code : 'thrown')) this.platform.warn(error)
   }
 
   /** @internal Removes a host's queue, and reports its packets as lost. */

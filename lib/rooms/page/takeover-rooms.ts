@@ -11,7 +11,7 @@ import { realTime } from '../../base/time.js'
 import { turnOf } from '../../base/turns.js'
 import { Waiters } from '../../base/wait.js'
 import type { ConnectOptions, RoomsAddress } from '../connect.js'
-import { roomsEvents, type PendingRoom, type Report, type RoomsEvents } from '../events.js'
+import { roomsEvents, type PendingRoom, type RoomsEvents } from '../events.js'
 import { hasUnstoredWrites } from '../loaded-store.js'
 import {
   checkRenaming,
@@ -91,6 +91,8 @@ type Inner =
 class TakeoverRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 'connect' | keyof Emitter<RoomsEvents>> {
   /** @internal */
   protected override readonly eventNames = roomsEvents
+  /** @internal */
+  readonly warnings: Warnings
   /** The latest rooms. They are closed while another tab has the journal. */
   #rooms: Rooms
   /** The open stores, with their rooms' names. */
@@ -98,7 +100,6 @@ class TakeoverRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 
   readonly #connections = new Set<TakeoverConnection>()
   readonly #releases = new PendingReleases()
   readonly #waiters: Waiters
-  readonly #warnings: Warnings
   readonly #stopWatching: () => void
   #taking: Promise<void> | null = null
   #closing: Promise<void> | null = null
@@ -107,7 +108,7 @@ class TakeoverRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 
     super()
     this.#rooms = rooms
     this.#waiters = new Waiters(rooms.time)
-    this.#warnings = new Warnings(rooms.host, rooms.time)
+    this.warnings = new Warnings(rooms.host, rooms.time)
     this.#stopWatching = onUse(() => this.#takeBack())
     this.#adopt(rooms)
   }
@@ -217,11 +218,6 @@ class TakeoverRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 
     return hasListener
   }
 
-  readonly #report: Report = (event, ...args) => {
-    if (this.hasListeners(event)) this.emit(event, ...(args as never))
-    else this.#warnings.tell(event, args)
-  }
-
   async #end(): Promise<void> {
     this.#stopWatching()
     this.emit('close')
@@ -249,7 +245,7 @@ class TakeoverRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 
   #takeBack(): void {
     if (!this.#rooms.isClosed) return
     this.#taking ??= this.#take().catch((error: unknown) => {
-      this.#report('error', error, null)
+      this.emit('error', error, null)
       this.#waiters.rejectAll(error)
     }).finally(() => {
       this.#taking = null
@@ -266,9 +262,9 @@ class TakeoverRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 
 
   #adopt(rooms: Rooms): void {
     this.#rooms = rooms
-    for (const event of Object.keys(passedEvents) as PassedEvent[]) rooms.on(event, (...args) => this.#report(event, ...args))
+    for (const event of Object.keys(passedEvents) as PassedEvent[]) rooms.on(event, (...args) => this.emit(event, ...args))
     rooms.on('close', () => this.#pause()).on('error', (error, name) => {
-      if (!rooms.isClosed || !isLocked(error)) this.#report('error', error, name)
+      if (!rooms.isClosed || !isLocked(error)) this.emit('error', error, name)
     })
     for (const connection of this.#connections) connection.follow(rooms)
     this.#waiters.review()
@@ -290,7 +286,7 @@ class TakeoverRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 
       store.close().catch((cause: unknown) => {
         if (!isLocked(cause) || !hasUnstoredWrites(store.gossip)) return
         const problem = `another tab took room ${shown(name)} before this tab's last writes were stored`
-        this.#report('error', new GossipError('ERR_LOCKED', `${problem}; they are lost.`, { cause }), name)
+        this.emit('error', new GossipError('ERR_LOCKED', `${problem}; they are lost.`, { cause }), name)
       })
     }
   }
