@@ -13,6 +13,18 @@ import { slow } from '../support/slow.js'
 
 type Told = Events & { word: [word: string, count: number]; silence: [] }
 
+// `npm run check` fails if one of these compiles.
+// @ts-expect-error An emitter needs a table of its events.
+export class WithoutTable extends Emitter<Told> {}
+
+// @ts-expect-error The table lacks the event `silence`.
+export const incomplete = new EventNameCheck<Told>('a speaker', { word: 'news', error: 'ownRule' })
+
+export class WithOtherTable extends Emitter<Told> {
+  // @ts-expect-error The table is that of other events.
+  protected override readonly eventNames = new EventNameCheck<Events>('a mute', { error: 'ownRule' })
+}
+
 class Speaker extends Emitter<Told> {
   protected override readonly eventNames = new EventNameCheck<Told>('a speaker', {
     word: 'news',

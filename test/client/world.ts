@@ -134,7 +134,7 @@ export class Server {
       },
       connect: async (uri) => {
         const end = process.isAlive ? world.servers.find((one) => uri === `sim://${one.host}`)?.dial() : null
-        if (end == null) throw new Error(`no server is at ${uri}`)
+        if (end == null) throw Object.assign(new Error(`no server is at ${uri}`), { code: 'ECONNREFUSED' })
         this.#ends.push(end)
         return connectionOf(end)
       }

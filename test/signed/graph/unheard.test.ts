@@ -1,0 +1,57 @@
+/**
+ * Tests what a store with a follow graph prints when the people whom it follows do not follow it.
+ */
+import { createStore, link, type Store } from '../../../index.js'
+import { followGraph, signed, type FollowGraph } from '../../../lib/entries/signed.js'
+import { Clock, runPromises } from '../../support/clock.js'
+import { staysQuiet, warns, warnsUnlessHeard } from '../../support/unheard.js'
+import { ann, bob, carl, net, type Person } from '../hosts.js'
+import { madeUp } from './world.js'
+
+async function storeOf(clock: Clock, { keys }: Person, follow: FollowGraph | []): Promise<Store> {
+  return createStore({ signed: await signed({ keys, follow }), net, time: clock, now: clock.date })
+}
+
+/** Ann follows Bob, who follows nobody. */
+async function reader(): Promise<{ clock: Clock; store: Store }> {
+  const [clock, graph] = [new Clock(), followGraph()]
+  const store = await storeOf(clock, ann, graph)
+  graph.follow(bob.id)
+  link(store, await storeOf(clock, bob, []))
+  clock.run(1_000)
+  return { clock, store }
+}
+
+async function close(clock: Clock, store: Store): Promise<void> {
+  void store.close()
+  clock.run(2_000)
+  await runPromises()
+}
+
+staysQuiet('a reader closes whose only write is a follow', async () => {
+  const { clock, store } = await reader()
+  await close(clock, store)
+})
+
+warnsUnlessHeard('a reader closes who has also posted', /may be lost.*does not follow/, async (ear) => {
+  const { clock, store } = await reader()
+  ear.on(store, 'undelivered')
+  store.register(`${ann.id}/status`).write('hello')
+  await close(clock, store)
+})
+
+warns('settled waits, and no peer follows this identity', /settled.*does not follow/, async () => {
+  const { clock, store } = await reader()
+  store.register(`${ann.id}/status`).write('hello')
+  void store.settled()
+  clock.run(120_000)
+})
+
+warnsUnlessHeard('more people are in reach than reachMax allows', /reachMax/, async ({ callback }) => {
+  const [clock, graph] = [new Clock(), followGraph({ hops: 2, reachMax: 2, onWarning: callback })]
+  const theirs = followGraph()
+  link(await storeOf(clock, ann, graph), await storeOf(clock, bob, theirs))
+  graph.follow(bob.id)
+  for (const id of [carl.id, madeUp(1), madeUp(2)]) theirs.follow(id)
+  clock.run(10_000)
+})
