@@ -18,15 +18,15 @@ const pendingTexts: Partial<Record<PendingReason, string>> = {
 }
 
 export class Warnings {
-  readonly #pace: WarningPace
+  private readonly pace: WarningPace
 
   constructor(private readonly host: string, time: Time) {
-    this.#pace = new WarningPace(time)
+    this.pace = new WarningPace(time)
   }
 
   /** Each `cause` brings one warning a minute, in whichever room. `name` is that of the room. */
   tell(event: keyof RoomsEvents, name: string | null, text: string, cause: string = event): void {
-    if (!this.#pace.take(cause)) return
+    if (!this.pace.take(cause)) return
     const subject = name === null ? 'the rooms' : `room ${shown(name)}`
     warn(`${subject} of "${this.host}": ${text} Listen to the rooms' event "${event}", to hear of each case.`)
   }

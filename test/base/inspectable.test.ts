@@ -73,7 +73,7 @@ test('has no private fields in public objects, because proxies lack them', (t) =
     readFileSync(new URL(file, lib), 'utf8')
   )
   const classes = files.flatMap((text) =>
-    [...text.matchAll(/^export (?:abstract )?class (\w+).* extends (\w+)/gm)].map(([, name = '', parent = '']) => ({
+    [...text.matchAll(/^export (?:abstract )?class (\w+).*\s+extends (\w+)/gm)].map(([, name = '', parent = '']) => ({
       name,
       parent,
       text

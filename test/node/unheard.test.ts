@@ -117,16 +117,16 @@ warnsUnlessHeard('the list of a mesh is full', /mesh of a.*membersMax/, async (e
   await world.run(minute)
 })
 
-test('warns once a minute when a peer makes the answerer throw again and again', async (t) => {
+test('warns ten times a minute at most when a peer makes the answerer throw again and again', async (t) => {
   const { world, a, b } = await pair()
   a.node.answer(() => assert.fail())
   const counts = []
   for (const pauseMs of [1_000, 58_000, 2_000, 1_000]) {
-    for (let i = 0; i < 10; i += 1) b.node.ask('a', i).catch(ignore)
+    for (let i = 0; i < 11; i += 1) b.node.ask('a', i).catch(ignore)
     await world.run(pauseMs)
     counts.push(a.warnings.length)
   }
-  t.deepEqual(counts, [1, 1, 1, 2])
+  t.deepEqual(counts, [10, 10, 10, 20])
 })
 
 /** A bus that listens in a world, and a way to dial it. */

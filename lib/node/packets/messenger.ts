@@ -5,7 +5,7 @@ import { call, check } from '../../base/option-rules.js'
 import { coreRules } from '../../host/core/options.js'
 import type { PendingPacket } from './outbox.js'
 import { Emitter } from '../../base/emitter.js'
-import { isGossipError, wrongOption } from '../../base/errors.js'
+import { wrongOption } from '../../base/errors.js'
 import type { Json } from '../../base/json.js'
 import { WarningPace } from '../../base/warn.js'
 import type { Core } from '../../host/core/core.js'
@@ -16,6 +16,9 @@ import type { Links } from '../links/links.js'
 import type { Platform } from '../platform.js'
 import type { PacketQueues } from './packet-queues.js'
 import type { Answerer, AskOptions, PendingQuestions } from './pending-questions.js'
+
+/** A peer can make an answerer throw as often as it likes. */
+const warningsPerMinuteMax = 10
 
 export abstract class Messenger extends Emitter<NodeEvents> {
   /** @internal */
@@ -89,7 +92,7 @@ export abstract class Messenger extends Emitter<NodeEvents> {
    * Sets the function that answers the questions of other hosts; null removes it.
    *
    * If the function throws, the asking host gets `ERR_ANSWER`, and this node emits `error`. Without
-   * a listener for `error`, that becomes a process warning, at most once a minute.
+   * a listener for `error`, that becomes a process warning, at most ten times a minute.
    *
    * @throws GossipError `ERR_OPTION`
    */
@@ -127,11 +130,11 @@ export abstract class Messenger extends Emitter<NodeEvents> {
     else if (!this.questions.handleLost(host, pending)) this.emit('lost', host, packet, wasSent)
   }
 
-  /** @internal Emits an error that must not end the process. Without a listener, warns once a minute. */
+  /** @internal Emits an error that must not end the process. Without a listener, warns instead. */
   warn(error: unknown): void {
     if (this.emitError(error)) return
-    this.pace ??= new WarningPace(this.core.time)
-    if (this.pace.take(isGossipError(error) ? error.code : 'thrown')) this.platform.warn(error)
+    this.pace ??= new WarningPace(this.core.time, warningsPerMinuteMax)
+    if (this.pace.take('error')) this.platform.warn(error)
   }
 
   /** @internal Removes a host's queue, and reports its packets as lost. */
