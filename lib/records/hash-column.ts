@@ -1,17 +1,21 @@
 /**
  * Keeps the keys of one field as hashes, from the last row to the first. A row has one entry for each key.
  *
- * An entry is no object, and takes 18 bytes. Finding a hash scans the chunks whose Bloom filter allows it.
+ * An entry is no object, and takes about 18 bytes. Finding a hash scans the chunks whose Bloom filter allows it.
  */
 import { countBefore } from '../base/binary-search.js'
 import { SortedKeys } from './sorted-keys.js'
 
 const chunkEntriesMax = 512
 
-const filterBytes = 1_024
+/** A chunk gets its filter when it has more entries than this, so that a short list needs none. */
+const unfilteredMax = 64
 
-/** `keys` are sort keys. `filter` has a bit for each hash that the chunk has ever had. */
-type Chunk = { readonly keys: string[]; readonly hashes: number[]; readonly filter: Uint8Array }
+/** A filter has 2 ** 13 bits, which is 16 for each entry of a full chunk. */
+const slotBits = 13
+
+/** `keys` are sort keys, in descending order. `filter` has a bit for each hash, and perhaps for removed ones. */
+type Chunk = { readonly keys: string[]; readonly hashes: number[]; filter: Uint8Array | null }
 
 export class HashColumn {
   /** No chunk is empty. */
@@ -19,25 +23,24 @@ export class HashColumn {
 
   /** The sort keys of the rows with a hash. */
   find(hash: number): SortedKeys {
+    const slot = slotOf(hash)
     const found: string[][] = []
-    for (const { keys, hashes, filter } of this.#chunks) {
-      let at = ((filter[byteOf(hash)] as number) & bitOf(hash)) === 0 ? -1 : hashes.indexOf(hash)
-      if (at < 0) continue
-      const some: string[] = []
-      for (; at >= 0; at = hashes.indexOf(hash, at + 1)) some.push(keys[at] as string)
-      found.push(some.reverse())
+    for (let i = this.#chunks.length - 1; i >= 0; i -= 1) {
+      const chunk = this.#chunks[i] as Chunk
+      const keys = chunk.filter === null || isMarked(chunk.filter, slot) ? keysIn(chunk, hash) : null
+      if (keys !== null) found.push(keys)
     }
-    return new SortedKeys(found.reverse())
+    return new SortedKeys(found)
   }
 
   /** Adds an entry whose sort key is not above any other. */
   push(key: string, hash: number): void {
     if ((this.#chunks.at(-1)?.keys.length ?? Infinity) >= chunkEntriesMax)
-      this.#chunks.push({ keys: [], hashes: [], filter: new Uint8Array(filterBytes) })
+      this.#chunks.push({ keys: [], hashes: [], filter: null })
     const last = this.#chunks.at(-1) as Chunk
     last.keys.push(key)
     last.hashes.push(hash)
-    mark(last.filter, hash)
+    noteAdded(last, hash)
   }
 
   add(key: string, hash: number): void {
@@ -45,7 +48,7 @@ export class HashColumn {
     if (chunk === undefined) return this.push(key, hash)
     chunk.keys.splice(at, 0, key)
     chunk.hashes.splice(at, 0, hash)
-    mark(chunk.filter, hash)
+    noteAdded(chunk, hash)
     if (chunk.keys.length <= chunkEntriesMax) return
     const half = chunkEntriesMax / 2
     this.#chunks.splice(chunkIndex, 1, partOf(chunk, 0, half), partOf(chunk, half, Infinity))
@@ -53,7 +56,8 @@ export class HashColumn {
 
   /** Removes the entries of a row, and returns their hashes. */
   remove(key: string): number[] {
-    for (const removed: number[] = [];;) {
+    const removed: number[] = []
+    for (;;) {
       const { chunkIndex, chunk, at } = this.#placeOf(key)
       if (chunk?.keys[at] !== key) return removed
       if (chunk.keys.length === 1) this.#chunks.splice(chunkIndex, 1)
@@ -70,15 +74,41 @@ export class HashColumn {
   }
 }
 
+/** The sort keys of a chunk's entries with a hash, in ascending order; null if there is none. */
+function keysIn({ keys, hashes }: Chunk, hash: number): string[] | null {
+  // `indexOf` scans faster than a loop, but a call for each entry would be slow if most have the hash.
+  const first = hashes.indexOf(hash)
+  if (first < 0) return null
+  const found: string[] = []
+  for (let at = hashes.length - 1; at >= first; at -= 1) if (hashes[at] === hash) found.push(keys[at] as string)
+  return found
+}
+
 function partOf({ keys, hashes }: Chunk, from: number, to: number): Chunk {
-  const part = { keys: keys.slice(from, to), hashes: hashes.slice(from, to), filter: new Uint8Array(filterBytes) }
-  for (const hash of part.hashes) mark(part.filter, hash)
-  return part
+  const part = hashes.slice(from, to)
+  return { keys: keys.slice(from, to), hashes: part, filter: filterOf(part) }
 }
 
-function mark(filter: Uint8Array, hash: number): void {
-  filter[byteOf(hash)] = (filter[byteOf(hash)] as number) | bitOf(hash)
+function noteAdded(chunk: Chunk, hash: number): void {
+  if (chunk.filter !== null) mark(chunk.filter, slotOf(hash))
+  else if (chunk.hashes.length > unfilteredMax) chunk.filter = filterOf(chunk.hashes)
 }
 
-const byteOf = (hash: number): number => (hash >> 3) & (filterBytes - 1)
-const bitOf = (hash: number): number => 1 << (hash & 7)
+function filterOf(hashes: readonly number[]): Uint8Array {
+  const filter = new Uint8Array(2 ** slotBits / 8)
+  for (const hash of hashes) mark(filter, slotOf(hash))
+  return filter
+}
+
+/** A hash's bit in a filter. A number is its own hash, so this spreads fractions, and round ones such as days in ms. */
+function slotOf(hash: number): number {
+  return Math.imul(hash ^ (hash * 1_021), 0x9e3779b1) >>> (32 - slotBits)
+}
+
+function mark(filter: Uint8Array, slot: number): void {
+  filter[slot >> 3] = (filter[slot >> 3] as number) | (1 << (slot & 7))
+}
+
+function isMarked(filter: Uint8Array, slot: number): boolean {
+  return ((filter[slot >> 3] as number) & (1 << (slot & 7))) !== 0
+}

@@ -1,7 +1,5 @@
 /**
  * Reads the rows of a list through one schema, and enters each into the indexes of several fields at once.
- *
- * It goes from the last row back. The indexes have exactly the rows from `from` on.
  */
 import { portionSteps, type Work } from '../base/slices.js'
 import { afterTurn } from '../base/turns.js'
@@ -14,22 +12,33 @@ import { SlicedJob } from './sliced-job.js'
 /** The cost of validating a row, in the steps of base/slices.ts. Each key and each 64 characters add one. */
 const rowSteps = 25
 
+/** A list up to this size is indexed in a few slices. So it is not searched, and no field is guessed. */
+export const shortRowsMax = 2_000
+
 /** Follows all sort keys. */
 export const afterAll = '~'
 
 /** `fields` is undefined for an invalid row. `steps` is the cost of reading it. */
 export type IndexedRow = { readonly key: string; readonly fields: object | undefined; readonly steps: number }
 
+/**
+ * Invariants:
+ *
+ * 1. The build goes from the last row back, and has given each of its indexes every row from `from` on.
+ *    So an index joins only before the build has begun.
+ * 2. A changed row is noted if an index may have it: from `from` on, or anywhere after a search.
+ *    `refresh` gives it to the indexes again. The build finds all other changes when it reads their rows.
+ */
 export class IndexBuild implements Watcher {
   from = afterAll
-  /** Indexes may be added until the build has begun. */
-  readonly indexes: FieldIndex[] = []
+  indexes: readonly FieldIndex[] = []
   isBegun = false
   readonly #noted = new Set<string>()
   readonly #job: SlicedJob
   /** Whether the build lets the first searches go ahead. Whatever else needs the build ends this. */
   #isHeld = false
 
+  /** `beforeBegin` is the last chance to add indexes. */
   constructor(readonly list: List, readonly reader: RowReader<unknown>, private readonly beforeBegin: () => void) {
     this.#job = new SlicedJob(list.port.time, () => this.#wakeIndexes())
     list.watch(this)
@@ -37,6 +46,14 @@ export class IndexBuild implements Watcher {
 
   get isComplete(): boolean {
     return this.isBegun && this.#job.isDone
+  }
+
+  add(index: FieldIndex): void {
+    this.indexes = [...this.indexes, index]
+  }
+
+  remove(index: FieldIndex): void {
+    this.indexes = this.indexes.filter((other) => other !== index)
   }
 
   /** Puts off the build until the next turn, and then for as long as a search runs. */
@@ -48,6 +65,7 @@ export class IndexBuild implements Watcher {
     })
   }
 
+  /** Ends a hold. The build begins as soon as the list is scanned. */
   release(): void {
     this.#isHeld = false
     if (this.list.catchUp()) this.refresh()
@@ -64,6 +82,7 @@ export class IndexBuild implements Watcher {
     if (key >= this.from || this.indexes.some((index) => index.hasSearched)) this.#noted.add(key)
   }
 
+  /** Takes the noted changes, and begins the build unless it is held. The list must be scanned. */
   refresh(): void {
     for (const key of this.#noted) {
       this.#noted.delete(key)
@@ -99,6 +118,7 @@ export class IndexBuild implements Watcher {
     while (this.from !== noKey) yield this.#enterSome()
   }
 
+  /** Returns the cost. */
   #enterSome(): number {
     const { keys } = this.list
     let steps = 0

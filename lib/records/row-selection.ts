@@ -7,8 +7,12 @@ import type { Keys } from './sorted-keys.js'
 /** What `where` looks for. Null also finds a missing field, and an empty array. */
 export type FieldKey = string | number | boolean | null
 
+export function isFieldKey(value: unknown): value is FieldKey {
+  return value === null || typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean'
+}
+
 /** The rows that a handle shows: the last `size` of a selection, or all if `size` is null. */
-export type Wanted = { readonly selection: RowSelection; readonly size: number | null }
+export type Wanted<Selection = RowSelection> = { readonly selection: Selection; readonly size: number | null }
 
 /** Knows which rows a selection has: the list itself, or the index of a field. */
 export type Finder = {

@@ -18,7 +18,7 @@ export class SortKeyBuckets<Label> {
     return bucket instanceof SortedKeys ? bucket : new SortedKeys(bucket === undefined ? [] : [[...bucket]])
   }
 
-  /** Fills an empty bucket with chunks of sorted keys. */
+  /** Fills an empty bucket with chunks of sorted keys, and their cells. A small bucket remembers no cells. */
   load(label: Label, chunks: string[][], cells: number[][]): void {
     const order = new SortedKeys(chunks, cells)
     this.#buckets.set(label, order.size > fewMax ? order : chunks.flat())

@@ -5,6 +5,7 @@ import { countBefore } from '../base/binary-search.js'
 
 const chunkKeysMax = 512
 
+/** Stands for the cell of a key that remembers none. */
 export const noCell = -1
 
 /** An order that its user must not change. */
@@ -14,7 +15,7 @@ export class SortedKeys {
   size: number
   /** No chunk is empty. */
   readonly #chunks: string[][]
-  /** The cell that holds the whole row of each key, if that is known. Null while none is. */
+  /** The remembered cell of each key (row-index.ts), in the same chunks. Null until a key has one. */
   #cells: number[][] | null
   /** The place that was found last. A scan mostly adds the next key right after it, and a view's index asks for it again. */
   #chunkIndex = 0
@@ -43,7 +44,7 @@ export class SortedKeys {
     return this.has(key) ? this.#cells?.[this.#chunkIndex]?.[this.#index] ?? noCell : noCell
   }
 
-  /** Replaces the cell of a key that is present. */
+  /** If the key is present, this only replaces its cell. */
   add(key: string, cell = noCell): void {
     if (cell !== noCell) this.#cells ??= this.#chunks.map((keys) => keys.map(() => noCell))
     const chunk = this.#seek(key)

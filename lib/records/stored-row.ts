@@ -112,6 +112,6 @@ export class StoredRow implements Sorting {
 /** The first position in the text of an inserted row; empty if it has none. */
 export function positionIn(inserted: string): string {
   // Most rows have no position, and need no parsing.
-  const placed = inserted.includes(placedField) && (JSON.parse(inserted) as Record<string, unknown>)[placedField]
+  const placed = inserted.includes(placedField) && (parseJson(inserted) as Record<string, unknown>)[placedField]
   return isPosition(placed) ? placed : ''
 }

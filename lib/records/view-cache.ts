@@ -2,31 +2,23 @@
  * Makes the views of one list and schema: the same handle for the same field and key.
  */
 import { check, text, type Rule } from '../base/option-rules.js'
-import { FieldIndex, isFieldKey, shortRowsMax } from './field-index.js'
+import { FieldIndex } from './field-index.js'
 import { IdIndex } from './id-index.js'
 import { IndexBuild } from './index-build.js'
-import type { List } from './list.js'
+import { likelyFieldsMax, likelyFieldsOf } from './likely-fields.js'
 import type { Source } from './rows.js'
-import type { FieldKey, RowSelection } from './row-selection.js'
-import { isPlainObject } from './schema.js'
+import { isFieldKey, type FieldKey, type RowSelection } from './row-selection.js'
 import { View } from './view.js'
 
 const keyRule: Rule = ['a string, a number, a boolean or null', isFieldKey]
-
-/** The ID of a signed row has 83 characters. */
-const likelyCharsMax = 100
-/** A longer array is rather a drawing or a vector than a list of tags, and each element would cost an entry. */
-const likelyKeysMax = 16
-const likelyFieldsMax = 4
-const sampleStride = 61
 
 /** @internal */
 export class ViewCache<Fields> {
   readonly #indexes = new Map<string, FieldIndex | IdIndex>()
   readonly #views = new WeakMap<RowSelection, View<Fields>>()
-  /** Also those of fields that have no view yet. */
-  readonly #fieldIndexes = new Map<string, FieldIndex>()
-  #build: IndexBuild | null = null
+  /** Only the first build has guessed fields. */
+  #firstBuild: IndexBuild | null = null
+  #lastBuild: IndexBuild | null = null
 
   constructor(private readonly source: Source<Fields>) {}
 
@@ -48,41 +40,32 @@ export class ViewCache<Fields> {
   }
 
   #openIndex(field: string): FieldIndex {
-    const index = this.#fieldIndexes.get(field) ?? this.#addIndex(field)
+    const guessed = this.#firstBuild?.indexes.find((index) => index.field === field)
+    const index = guessed ?? addIndex(this.#nextBuild(), field)
     index.open()
     return index
   }
 
-  /** The fields that are added before a build begins share it. */
-  #addIndex(field: string): FieldIndex {
+  /** Returns a build that has not begun. All fields that are opened until it begins share it. */
+  #nextBuild(): IndexBuild {
+    if (this.#lastBuild?.isBegun === false) return this.#lastBuild
     const { list, reader } = this.source
-    const isFirst = this.#build === null
-    if (this.#build?.isBegun !== false) this.#build = new IndexBuild(list, reader, () => isFirst && this.#addLikelyIndexes())
-    const index = new FieldIndex(this.#build, field)
-    this.#fieldIndexes.set(field, index)
-    return index
-  }
-
-  /** Reading a row costs ten times as much as hashing one more field. So the first build takes the likely fields too. */
-  #addLikelyIndexes(): void {
-    const fields = likelyFieldsOf(this.source.list).filter((field) => !this.#fieldIndexes.has(field))
-    for (const field of fields.slice(0, likelyFieldsMax)) this.#addIndex(field)
+    const build: IndexBuild = new IndexBuild(list, reader, () => {
+      if (build === this.#firstBuild) addLikelyIndexes(build)
+    })
+    this.#firstBuild ??= build
+    this.#lastBuild = build
+    return build
   }
 }
 
-/** The fields that hold only a few short keys in a sample of a long list's newest rows. */
-function likelyFieldsOf(list: List): string[] {
-  if (list.keys.size <= shortRowsMax) return []
-  const areShort = new Map<string, boolean>()
-  const isShort = (value: unknown): boolean => isFieldKey(value) && String(value).length <= likelyCharsMax
-  const areFewAndShort = (keys: unknown[]): boolean => keys.length <= likelyKeysMax && keys.every(isShort)
-  let count = 0
-  for (const key of list.keys.fromLast()) {
-    count += 1
-    if (count > shortRowsMax) break
-    const row = count % sampleStride === 1 ? list.peekAt(key).merged : undefined
-    for (const [field, value] of isPlainObject(row) ? Object.entries(row) : [])
-      areShort.set(field, areShort.get(field) !== false && areFewAndShort([value].flat()))
-  }
-  return [...areShort].flatMap(([field, isLikely]) => (isLikely ? field : []))
+function addIndex(build: IndexBuild, field: string): FieldIndex {
+  const index = new FieldIndex(build, field)
+  build.add(index)
+  return index
+}
+
+function addLikelyIndexes(build: IndexBuild): void {
+  const fields = likelyFieldsOf(build.list).filter((field) => !build.indexes.some((index) => index.field === field))
+  for (const field of fields.slice(0, likelyFieldsMax)) addIndex(build, field)
 }

@@ -5,8 +5,13 @@
 import type { RegisterWrite } from '../kinds/register.js'
 import type { Identity } from '../signed/identity.js'
 
-/** `sole` is the register's value if it is live, has one writer, and was never deleted. Otherwise it is null. `cell` is its row. */
-export type ScannedRegister = { name: string; sole: RegisterWrite | null; cell?: number | undefined }
+export type ScannedRegister = {
+  name: string
+  /** The register's value if it is live, has one writer, and was never deleted. Otherwise null. */
+  sole: RegisterWrite | null
+  /** The number of the cell that holds `sole`: its row in the table of cells. */
+  cell?: number | undefined
+}
 
 export interface Sorter {
   readonly naming: {
@@ -18,7 +23,7 @@ export interface Sorter {
   /** The rows of hidden identities are in no list. */
   readonly port: { readonly hidden: { has(identity: Identity): boolean } }
   readonly keys: {
-    /** Gives a list without keys its keys, as sorted chunks, and the rows of their cells. No chunk is empty. */
+    /** Gives a list without keys its keys, as sorted chunks, and the number of each key's cell. No chunk is empty. */
     load(list: string, chunks: string[][], cells: number[][]): void
   }
   /** The sort key of a register, if the index needs no more than that key. Otherwise null, or undefined if it is no part of a row. */
