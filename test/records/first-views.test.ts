@@ -31,17 +31,21 @@ function start({ isDeclared = true } = {}) {
   return { clock, store, schema, posts, answer }
 }
 
-test('shows what a plain filter shows when hosts change a long list at random during searches and builds', slow, async (t) => {
-  const seeds = seedsOf(20, 2)
-  let earlyAnswers = 0
-  for (const seed of seeds) {
-    t.error(
-      await playLongViewHistory(seed).then((count) => void (earlyAnswers += count), (error: unknown) => error),
-      `SEED=${seed}`
-    )
+test(
+  'shows what a plain filter shows when rows of a long list change, expire and are hidden during searches and builds',
+  slow,
+  async (t) => {
+    const seeds = seedsOf(20, 2)
+    let earlyAnswers = 0
+    for (const seed of seeds) {
+      t.error(
+        await playLongViewHistory(seed).then((count) => void (earlyAnswers += count), (error: unknown) => error),
+        `SEED=${seed}`
+      )
+    }
+    t.comment(`${toldOf(seeds)}; ${earlyAnswers} counts were checked before their index was complete`)
   }
-  t.comment(`${toldOf(seeds)}; ${earlyAnswers} counts were checked before their index was complete`)
-})
+)
 
 test('answers the first thread from a few rows, and then builds the index without being asked', async (t) => {
   const { clock, schema, posts, answer } = start()

@@ -42,6 +42,13 @@ export function countingSchema() {
   return schema
 }
 
+/** Lets time pass in `run`, while the background work that is under way gets no further slice. */
+export async function whileWorkWaits(clock: Clock, run: () => unknown): Promise<void> {
+  const waiting = clock['turn'].splice(0)
+  await run()
+  clock['turn'].push(...waiting)
+}
+
 /** Runs one turn of the event loop, and then its promises. Each piece of background work gets one slice. */
 export async function runTurn(clock: Clock): Promise<void> {
   for (const run of clock['turn'].splice(0)) run()

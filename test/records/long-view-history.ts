@@ -1,8 +1,10 @@
 /**
  * Plays one random history in which the views of a long list must equal a plain filter while their index is built.
  *
- * A history has several visits. In each, the reader starts from its image and opens views, while it and
- * a peer write. Time passes one turn at a time, so that searches and the build are caught half done.
+ * A history has several visits. In each, the reader starts from its journal, mostly with an image, and
+ * opens views of three fields. Meanwhile it and a peer insert, edit, move and delete rows, other rows expire
+ * or are hidden, and the journal is compacted. Time passes one turn at a time, so that searches and the
+ * build are caught half done.
  */
 import assert from 'node:assert/strict'
 import { createStore, link, type Store } from '../../index.js'
@@ -11,14 +13,14 @@ import { asStored, records, type FieldKey, type Records, type StandardSchema } f
 import { Chance } from '../../lib/sim/chance.js'
 import { Machine } from '../journal/image/machine.js'
 import { ann, bob, hostOf } from '../signed/hosts.js'
-import { longRows, runTurn } from './lists.js'
+import { longRows, runTurn, whileWorkWaits } from './lists.js'
 import { oddTexts } from './odd-rows.js'
 import { matches } from './view-history.js'
 
-type Fields = { tag?: FieldKey | FieldKey[] | undefined; former?: FieldKey | undefined; rank?: number }
+type Fields = { tag?: FieldKey | FieldKey[] | undefined; former?: FieldKey | FieldKey[] | undefined; rank?: number }
 type Handle = { value: unknown; valueSoFar: unknown; subscribe(listener: () => void): unknown; ready(): Promise<unknown> }
 type Size = number | 'count' | 'all'
-type Watch = { key: FieldKey; size: Size; read(): unknown; heard: unknown }
+type Watch = { field: keyof Fields; key: FieldKey; size: Size; read(): unknown; heard: unknown }
 
 /** Rejects some rows, renames a field, has a default, and changes the case. */
 const converting: StandardSchema<Fields> = {
@@ -33,6 +35,8 @@ const converting: StandardSchema<Fields> = {
   }
 }
 const schemas = [undefined, undefined, converting, asStored(converting, ['tag'])]
+/** Rows expire only at multiples of this, so that checks can avoid the moment before a list hears of it. */
+const expiryStepMs = 1_000
 const oddKeys = [...oddTexts, 'a', 'A', 'none', 'tag', '1', 1, 0, true, null]
 
 /** Resolves with the number of answers that were checked before their index was complete. */
@@ -68,14 +72,26 @@ class LongViewHistory {
     for (let i = 0; i < longRows + 300; i += 1) this.#insert(i % 20 === 0 ? 'peer' : 'reader')
     for (let i = 0; i < 100; i += 1) this.#write()
     for (let visit = 0; visit < 6; visit += 1) {
+      // Like a page, the last visit has no image.
+      const isImaged = visit < 5
+      for (let i = 0; i < 60; i += 1) this.#insert(i % 5 === 0 ? 'peer' : 'reader', this.#nextExpiry(this.#chance.whole(1, 8)))
       await machine.writeImage()
       await machine.finish(this.#reader.close())
-      this.#reader = this.#createStore('reader', machine.open())
-      assert.ok(machine.isImaged, machine.lastStart)
+      this.#reader = this.#createStore('reader', machine.open({ isOn: isImaged }))
+      assert.ok(machine.isImaged || !isImaged, machine.lastStart)
       link(this.#reader, this.#peer)
-      await machine.run(500, 2)
+      await this.#passExpiry()
       await this.#visit()
     }
+  }
+
+  #nextExpiry(steps = 1): number {
+    return (Math.floor(this.#machine.clock.date() / expiryStepMs) + steps) * expiryStepMs
+  }
+
+  /** Lets the next rows expire, and gives the hosts time to hear of it. */
+  #passExpiry(): Promise<void> {
+    return this.#machine.run(this.#nextExpiry() + expiryStepMs / 2 - this.#machine.clock.date(), 2)
   }
 
   #createStore(host: 'reader' | 'peer', given: object): Store {
@@ -94,15 +110,18 @@ class LongViewHistory {
     const firstCheck = chance.pick([0, 3, 3])
     const watches: Watch[] = []
     const answers: Promise<void>[] = []
-    /** Whether the app has seen an answer that needed the complete index in version 0.9.0. */
-    let isReliedOn = false
+    /** The fields of which the app has seen an answer that needed the complete index in version 0.9.0. */
+    const reliedOn = new Set<keyof Fields>()
+    // The build may have indexed the other fields unasked before their first view.
+    const firstOfOthers = chance.whole(0, 10)
     for (let turn = 0; turn < 14; turn += 1) {
       for (let count = chance.pick([0, 1, 1, 6]); count > 0; count -= 1) {
-        const [key, size] = [this.#key(), chance.pick(sizes)]
-        const view = list.where('tag', key)
+        const field = turn < firstOfOthers ? 'tag' : chance.pick(['tag', 'former', 'former', 'rank'] as const)
+        const [key, size] = [field === 'rank' ? chance.whole(0, 9) : this.#key(), chance.pick(sizes)]
+        const view = list.where(field, key)
         const handle: Handle = size === 'count' ? view.count : size === 'all' ? view : view.newest(size)
         const read = (): unknown => (style === 'useValue' ? handle.valueSoFar : handle.value)
-        const watch = { key, size, read, heard: undefined as unknown }
+        const watch = { field, key, size, read, heard: undefined as unknown }
         const follow = (): void => {
           handle.subscribe(() => watch.heard = read())
           watch.heard = read()
@@ -112,7 +131,7 @@ class LongViewHistory {
         else {
           answers.push(
             handle.ready().then((value) => {
-              isReliedOn = true
+              reliedOn.add(field)
               follow()
               assert.deepEqual(value, expected(list, watch), `ready of ${titleOf(watch)}`)
             })
@@ -122,18 +141,27 @@ class LongViewHistory {
       }
       await runTurn(this.#machine.clock)
       for (let count = chance.pick([0, 1, 3, 20]); count > 0; count -= 1) this.#write()
-      if (this.#isSigned && chance.odds(0.1)) hiddenIdentitiesOf(this.#reader.core).replace(chance.pick([[], [bob.id]]))
+      await this.#disturb(answers)
       if (turn < firstCheck) continue
       for (const watch of watches) {
-        this.#check(list, watch, isReliedOn)
-        isReliedOn ||= style !== 'useValue' && typeof watch.size === 'string' && watch.read() !== undefined
+        this.#check(list, watch, reliedOn.has(watch.field))
+        if (style !== 'useValue' && typeof watch.size === 'string' && watch.read() !== undefined) reliedOn.add(watch.field)
       }
       if (style === 'useValue' && list.where('tag', false).count.valueSoFar === undefined)
         this.earlyAnswers += watches.filter((watch) => watch.size === 'count' && watch.read() !== undefined).length
     }
-    await this.#machine.run(500, 2)
+    await this.#passExpiry()
     await Promise.all(answers)
     for (const watch of watches) assert.deepEqual(watch.heard, expected(list, watch), `the subscriber of ${titleOf(watch)}`)
+  }
+
+  /** Sometimes hides the peer, begins a compaction or an image, or lets rows expire. Adds what must end to `pending`. */
+  async #disturb(pending: Promise<void>[]): Promise<void> {
+    const chance = this.#chance
+    if (this.#isSigned && chance.odds(0.1)) hiddenIdentitiesOf(this.#reader.core).replace(chance.pick([[], [bob.id]]))
+    if (chance.odds(0.1)) pending.push(this.#reader.compact())
+    if (chance.odds(0.05)) this.#machine.schedule.ask()
+    if (chance.odds(0.25)) await whileWorkWaits(this.#machine.clock, () => this.#passExpiry())
   }
 
   /** Until the app relies on it, a count may be unknown, and a window may be only the start of its final value. */
@@ -157,7 +185,8 @@ class LongViewHistory {
     const tags = Array.from({ length: chance.whole(0, 3) }, () => this.#key())
     return {
       tag: chance.pick([undefined, this.#key(), this.#key(), tags]),
-      former: chance.pick([undefined, this.#key()]),
+      // A long array makes the build give up a field that it has guessed.
+      former: chance.odds(0.0003) ? Array.from({ length: 20 }, (_, i) => `k${i}`) : chance.pick([undefined, this.#key()]),
       rank: chance.whole(0, 9)
     }
   }
@@ -166,8 +195,8 @@ class LongViewHistory {
     return records<Fields>(host === 'reader' ? this.#reader : this.#peer, prefix)
   }
 
-  #insert(host: 'reader' | 'peer'): void {
-    this.#ids[host].push(this.#listOf(host).insert(this.#fields()))
+  #insert(host: 'reader' | 'peer', expire?: number): void {
+    this.#ids[host].push(this.#listOf(host).insert(this.#fields(), { expire }))
   }
 
   #write(): void {
@@ -183,12 +212,12 @@ class LongViewHistory {
   }
 }
 
-function expected(list: Records<Fields>, { key, size }: Watch): unknown {
-  const rows = list.value.filter((row) => matches(row.tag, key))
+function expected(list: Records<Fields>, { field, key, size }: Watch): unknown {
+  const rows = list.value.filter((row) => matches(row[field], key))
   if (size === 'count') return rows.length
   return size === 'all' ? rows : rows.reverse().slice(0, size)
 }
 
-function titleOf({ key, size }: Watch): string {
-  return JSON.stringify({ key, size })
+function titleOf({ field, key, size }: Watch): string {
+  return JSON.stringify({ field, key, size })
 }
