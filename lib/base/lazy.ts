@@ -53,6 +53,7 @@ export class LazyMap<Key, Value> {
 
 export class LazySet<Item> {
   private table: Set<Item> | null = null
+  /** A field, like that of `LazyMap`. */
   size = 0
 
   has(item: Item): boolean {

@@ -54,6 +54,7 @@ export class Sha256 {
   }
 }
 
+/** The words are signed, because V8 computes with unsigned ones as doubles. The bits are the same. */
 function compress(hash: Int32Array, w: Int32Array): void {
   const { rounds } = constants
   for (let i = 16; i < 64; i += 1) {
