@@ -5,7 +5,17 @@ import { randomBytes } from 'node:crypto'
 import { createRequire } from 'node:module'
 import { promisify } from 'node:util'
 import { serve } from '../deeds.js'
-import { measure, networkOf, people, screen, threadsOf, type Client, type Item, type Thread } from '../social/network.js'
+import {
+  measure,
+  measureHashtagFirst,
+  networkOf,
+  people,
+  screen,
+  threadsOf,
+  type Client,
+  type Item,
+  type Thread
+} from '../social/network.js'
 
 type Keys = { id: string }
 type Message = { keys: Keys; content: object; previous?: { key: string; value: { sequence: number } } | null }
@@ -92,7 +102,9 @@ const deeds = {
     return threads
   },
 
-  measure: (threads: Thread[]) => measure(client, threads)
+  measure: (threads: Thread[]) => measure(client, threads),
+
+  measureHashtagFirst: () => measureHashtagFirst(client)
 }
 
 export type Deeds = typeof deeds

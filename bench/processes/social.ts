@@ -11,7 +11,19 @@ import type * as Signed from '../../lib/entries/signed.js'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'
 import { untilImaged } from '../images.js'
-import { measure, networkOf, people, screen, threadsOf, words, type Item, type Person, type Thread } from '../social/network.js'
+import {
+  measure,
+  measureHashtagFirst,
+  networkOf,
+  people,
+  screen,
+  threadsOf,
+  words,
+  type Client,
+  type Item,
+  type Person,
+  type Thread
+} from '../social/network.js'
 import type { Pub } from '../social/page.js'
 
 export type SchemaChoice = 'none' | 'zod' | 'asStored'
@@ -62,6 +74,27 @@ async function schemaOf(choice: SchemaChoice) {
   return choice === 'asStored' ? asStored(Post, ['parent']) : Post
 }
 
+async function clientOf(choice: SchemaChoice): Promise<Client> {
+  const schema = await schemaOf(choice)
+  const { options } = await readKeys()
+  let store: Main.Store
+  // Holds the views, as an app does. Their indexes would be collected otherwise.
+  const views: unknown[] = []
+  const rowsOf = async (view: { ready(): Promise<readonly unknown[]> }): Promise<number> => {
+    views.push(view)
+    return (await view.ready()).length
+  }
+  const posts = () => records(store, 'post/', schema)
+  return {
+    async start() {
+      store = createStore({ ...options, journal: await openJournal(journal) })
+      return rowsOf(posts().newest(screen))
+    },
+    thread: (id) => rowsOf(posts().where('parent', id)),
+    hashtag: (tag) => rowsOf(posts().where('tags', tag).newest(screen))
+  }
+}
+
 const deeds = {
   async fill(count: number): Promise<Thread[]> {
     writeFileSync(keysFile, JSON.stringify(await Promise.all(Array.from({ length: people + 1 }, () => createKeys()))))
@@ -97,24 +130,11 @@ const deeds = {
   },
 
   async measure(threads: Thread[], choice: SchemaChoice = 'none'): Promise<Record<string, number>> {
-    const schema = await schemaOf(choice)
-    const { options } = await readKeys()
-    let store: Main.Store
-    // Holds the views, as an app does. Their indexes would be collected otherwise.
-    const views: unknown[] = []
-    const rowsOf = async (view: { ready(): Promise<readonly unknown[]> }): Promise<number> => {
-      views.push(view)
-      return (await view.ready()).length
-    }
-    const posts = () => records(store, 'post/', schema)
-    return measure({
-      async start() {
-        store = createStore({ ...options, journal: await openJournal(journal) })
-        return rowsOf(posts().newest(screen))
-      },
-      thread: (id) => rowsOf(posts().where('parent', id)),
-      hashtag: (tag) => rowsOf(posts().where('tags', tag).newest(screen))
-    }, threads)
+    return measure(await clientOf(choice), threads)
+  },
+
+  async measureHashtagFirst(choice: SchemaChoice = 'none'): Promise<Record<string, number>> {
+    return measureHashtagFirst(await clientOf(choice))
   },
 
   async listen(): Promise<Pub> {

@@ -26,6 +26,7 @@ const besideDb2 = [
   'a further thread, ms',
   'the first hashtag, ms',
   'a further hashtag, ms',
+  'a hashtag as the very first view, ms',
   'a start and both first views, ms',
   'heap, MB'
 ]
@@ -51,7 +52,7 @@ export async function social(bench: Bench): Promise<Outcome> {
   const figures = new Map(measured.flatMap((one) => [...one.figures]))
   return {
     row: 'social',
-    title: 'CPU and memory of an app with 300 people',
+    title: 'CPU and memory of an app with 300 people; the first hashtag follows a thread',
     figures: [...figures.values()],
     notes: measured.flatMap(({ notes }) => notes),
     verdicts: verdictsOf(figures, small)
@@ -78,8 +79,11 @@ class Size {
   async measureNode(): Promise<Measured> {
     if (this.isSmall) await this.addVariants()
     await this.run('ours', (host) => host.do('image'))
-    return this.interleaved([...this.threads.keys()], this.isSmall ? 5 : 1, (system) => {
-      return this.run(system, (host) => host.do('measure', this.threads.get(system) ?? [], schemas.get(system) ?? 'none'))
+    return this.interleaved([...this.threads.keys()], this.isSmall ? 5 : 1, async (system) => {
+      const [threads, schema] = [this.threads.get(system) ?? [], schemas.get(system) ?? 'none']
+      const figures = await this.run(system, (host) => host.do('measure', threads, schema))
+      if (system === killed) return figures
+      return { ...figures, ...await this.run(system, (host) => host.do('measureHashtagFirst', schema)) }
     })
   }
 

@@ -94,7 +94,18 @@ async function cpuOfEach(what: string, reads: (() => Promise<number>)[]): Promis
   }
 }
 
-/** Measures a start, and then the views of these threads and of as many hashtags. Without threads, only the start. */
+/** Measures a hashtag as the very first view after a start, when no view has begun an index. */
+export async function measureHashtagFirst(client: Client): Promise<Record<string, number>> {
+  await cpuOf(() => client.start(), screen)
+  await quiet()
+  return { 'a hashtag as the very first view, ms': await cpuOf(() => client.hashtag(tagAt(0)), screen) }
+}
+
+/**
+ * Measures a start, and then the views of these threads and of as many hashtags. Without threads, only the start.
+ *
+ * The hashtags follow the threads and their background work, which may have indexed the hashtags too.
+ */
 export async function measure(client: Client, threads: readonly Thread[]): Promise<Record<string, number>> {
   const start = { 'a start, ms': await cpuOf(() => client.start(), screen) }
   if (threads.length === 0) return start
