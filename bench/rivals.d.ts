@@ -186,10 +186,11 @@ declare module '@automerge/automerge' {
     readonly value: number
     increment(n: number): void
   }
-  export type SyncState = { readonly sync: unique symbol }
+  export type SyncState = { readonly theirHeads?: string[] | null }
   type Patch = { path: (string | number)[] }
   export function init<Doc>(): Doc
   export function change<Doc>(doc: Doc, change: (doc: Doc) => void): Doc
+  export function getMissingDeps<Doc>(doc: Doc, heads: string[]): string[]
   export function initSyncState(): SyncState
   export function generateSyncMessage<Doc>(doc: Doc, state: SyncState): [SyncState, Uint8Array | null]
   export function receiveSyncMessage<Doc>(

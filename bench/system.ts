@@ -7,7 +7,7 @@
 export interface System {
   /** Listens on a free port of the loopback. */
   listen(): Promise<number>
-  /** Joins the host that listens there; resolves once words go both ways. */
+  /** Joins the host that listens there; resolves once words go both ways, and a store also holds what that host has. */
   connect(port: number): Promise<void>
   /** Resolves when another host is there, and what is written from now on reaches it. */
   joined(): Promise<void>

@@ -2,8 +2,9 @@
  * Measures how soon hosts that know one address are one network, and how soon after half are killed.
  *
  * The first host starts alone, and then all others at once. The last host writes, and time ends when
- * all hold that write. The killed half includes the first host. NATS keeps no message, so its writer
- * publishes again every few milliseconds.
+ * all hold that write. Most of that time is the start of the processes, so the start and the rest are
+ * also given separately. The killed half includes the first host. NATS keeps no message, so its
+ * writer publishes again every few milliseconds.
  */
 import { setTimeout } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
@@ -55,6 +56,7 @@ const nats: Start = async (bench, port, seedPort) => {
 const [settleMs, idleMs] = [3_000, 5_000]
 
 const [formed, healed] = ['until all hold a first write, ms', 'a write after half are killed, ms']
+const [started, afterStart] = ['of that, the start of all processes, ms', 'of that, after the start, ms']
 
 export async function mesh(bench: Bench): Promise<Outcome> {
   const sizes = bench.quick ? [8] : [8, 30]
@@ -66,18 +68,20 @@ export async function mesh(bench: Bench): Promise<Outcome> {
     const startedAt = performance.now()
     const seed = await start(bench, seedPort, seedPort)
     const members = [seed, ...await Promise.all(ports.map((port) => start(bench, port, seedPort)))]
+    const startMs = performance.now() - startedAt
     const formedMs = await spread(members, 'first') - startedAt
     await setTimeout(settleMs)
     const idle = await idleCost(members)
     await Promise.all(members.splice(0, members.length / 2).map((member) => member.end()))
     const killedAt = performance.now()
-    return { [formed]: formedMs, [healed]: await spread(members, 'second') - killedAt, ...idle }
+    const healedMs = await spread(members, 'second') - killedAt
+    return { [formed]: formedMs, [started]: startMs, [afterStart]: formedMs - startMs, [healed]: healedMs, ...idle }
   })
   const verdicts = sizes.flatMap((size) => {
     const of = (system: string, part: string) => figures.get(`${system}, ${size} hosts: ${part}`)
     return [
       ...plain(`${size} hosts, ${formed}`, of('ours', formed), atMost(250 * size)),
-      ...ratio(`${size} hosts, first write: ours / NATS`, of('ours', formed), of('NATS', formed)),
+      ...ratio(`${size} hosts, after the start: ours / NATS`, of('ours', afterStart), of('NATS', afterStart)),
       ...plain(`${size} hosts, ${healed}`, of('ours', healed), atMost(1_000))
     ]
   })

@@ -76,9 +76,10 @@ async function again(a: Host, b: Host, changes: number): Promise<{ out: number; 
   await b.do('cut')
   await new Promise((resolve) => setTimeout(resolve, 200))
   if (changes > 0) await a.do('offer', { count: changes, prefix: 'warm' })
+  const port = await a.do('listen')
   const before = await a.do('usage')
   const at = performance.now()
-  await b.do('connect', await a.do('listen'))
+  await b.do('connect', port)
   const ms = performance.now() - at
   await new Promise((resolve) => setTimeout(resolve, quietMs))
   const after = await a.do('usage')

@@ -13,6 +13,9 @@ const networks: SystemName[] = ['ours', 'scuttlebutt', 'EBT', 'gossipsub unsigne
 /** No rival: it promises nothing. It says what copies cost on this machine. */
 const least = 'the least a flood does'
 
+/** A run takes a minute, and no close comparison depends on these two. */
+const runOnce: SystemName[] = ['gossipsub unsigned', least]
+
 /** Joined hosts: a ring, and from each a chord. */
 async function ringOf(bench: Bench, system: SystemName): Promise<Host[]> {
   const hosts = await Promise.all(Array.from({ length: size }, (_, i) => bench.start(system, `h${i}`)))
@@ -25,14 +28,22 @@ async function ringOf(bench: Bench, system: SystemName): Promise<Host[]> {
   return hosts
 }
 
-/** Every host writes `each` at that rate, where it had written `before`, until all hold all. */
-async function spread(hosts: readonly Host[], rate: number, prefix: string, each: number, before: number): Promise<void> {
-  const all = before + each
+/** Joined hosts, and how many changes each of them has written. */
+type Ring = { hosts: readonly Host[]; written: number }
+
+/** The hosts together write at that rate for so long. Resolves with the number of changes, when all hosts hold them. */
+async function spread(ring: Ring, rate: number, seconds: number): Promise<number> {
+  const { hosts, written } = ring
+  const each = Math.floor((rate * seconds) / hosts.length)
+  const all = written + each
   const reached = hosts.map((host) => host.do('reach', all * (hosts.length - 1), all * hosts.length))
+  // The moment in each name keeps it apart from the names of earlier calls.
   await Promise.all(
-    hosts.map((host, i) => host.do('offer', { count: each, prefix: `${prefix}${i}.`, rate: rate / hosts.length, timed: true }))
+    hosts.map((host, i) => host.do('offer', { count: each, prefix: `${i}.`, rate: rate / hosts.length, timed: true }))
   )
   await Promise.all(reached)
+  ring.written = all
+  return each * hosts.length
 }
 
 type Spent = { cpuMs: number; read: number; received: number }
@@ -46,20 +57,15 @@ function spent(hosts: readonly Host[]): Promise<Spent[]> {
 }
 
 const [p50, p99, copies, cpu] = ['p50, ms', 'p99, ms', 'copies a message', 'CPU a message and host, µs']
+const [slowP50, slowP99] = ['p50 at 250 a second, ms', 'p99 at 250 a second, ms']
 
-async function offered(
-  hosts: readonly Host[],
-  rate: number,
-  seconds: number,
-  warmSeconds: number
-): Promise<Record<string, number>> {
-  const [warm, each] = [warmSeconds, seconds].map((span) => Math.floor((rate * span) / hosts.length)) as [number, number]
-  await Promise.all(hosts.map((host) => host.do('listenToNews')))
-  // What is measured is no compiler: at this rate V8 optimizes ours for some forty seconds, a third of all CPU in the first ten and a twelfth after twenty.
-  await spread(hosts, rate, 'warm', warm, 0)
+/** Writes at a rate, first to warm up and then to measure. */
+async function offered(ring: Ring, rate: number, warmSeconds: number, seconds: number): Promise<Record<string, number>> {
+  const { hosts } = ring
+  await spread(ring, rate, warmSeconds)
   await Promise.all(hosts.map((host) => host.do('arrivals')))
   const before = await spent(hosts)
-  await spread(hosts, rate, '', each, warm)
+  const messages = await spread(ring, rate, seconds)
   const after = await spent(hosts)
   const last = new Map<string, { at: number; hosts: number }>()
   for (const arrivals of await Promise.all(hosts.map((host) => host.do('arrivals')))) {
@@ -70,7 +76,6 @@ async function offered(
   }
   const delays = [...last].map(([name, { at }]) => at / 1e6 - Number(name.split(':')[1]) / 1e3)
   const grown = (what: keyof Spent): number => after.reduce((all, one, i) => all + one[what] - (before[i]?.[what] ?? 0), 0)
-  const messages = each * hosts.length
   return {
     [p50]: quantile(delays, 0.5),
     [p99]: quantile(delays, 0.99),
@@ -82,21 +87,32 @@ async function offered(
 }
 
 /**
- * At 1,000 messages a second: copies, delay to the last host, bytes. On a slow machine, a rival may
- * not keep up with that rate. That is a result, so it gets a remark, and the row does not fail.
+ * At 1,000 messages a second: copies, delay to the last host, bytes. Eight hosts then need most of
+ * two cores, so the delay is mostly queueing. That is why the same hosts go on at 250 a second.
+ *
+ * On a slow machine, a rival may not keep up. That is a result, so it gets a remark, and the row
+ * does not fail.
  */
 export async function ring(bench: Bench): Promise<Outcome> {
   const rivals = bench.present(networks.slice(1))
-  const [seconds, warmSeconds] = [bench.size(10, 3), bench.size(30, 3)]
-  const tooSlow = new Set<SystemName>()
+  const seconds = bench.size(10, 3)
+  const finished = new Set<SystemName>()
   const { figures, notes } = await bench.interleaved(['ours', ...rivals, least], 'ms', async (system) => {
-    if (tooSlow.has(system)) return {}
+    if (finished.has(system)) return {}
+    if (runOnce.includes(system)) finished.add(system)
     const hosts = await ringOf(bench, system)
+    await Promise.all(hosts.map((host) => host.do('listenToNews')))
+    const joined = { hosts, written: 0 }
     try {
-      return await offered(hosts, 1_000, seconds, warmSeconds)
+      // What is measured is no compiler: at this rate V8 optimizes ours for some forty seconds, a
+      // third of all CPU in the first ten and a twelfth after twenty.
+      const fast = await offered(joined, 1_000, bench.size(30, 3), seconds)
+      // One round of our pings passes first, so that work which was put off is not measured.
+      const slow = await offered(joined, 250, bench.size(5, 1), seconds)
+      return { ...fast, [slowP50]: slow[p50] ?? NaN, [slowP99]: slow[p99] ?? NaN }
     } catch (error) {
       if (system === 'ours' || !(error instanceof DeadlineError)) throw error
-      tooSlow.add(system)
+      finished.add(system)
       bench.remarks.push(`${system} timed out before it had delivered all changes, and was not run again`)
       return {}
     }
@@ -104,12 +120,12 @@ export async function ring(bench: Bench): Promise<Outcome> {
   const of = (subject: string, part: string) => figures.get(`${subject}: ${part}`)
   return {
     row: 'ring',
-    title: '8 hosts, 16 links, 1,000 changes/s: to the last host',
+    title: '8 hosts, 16 links, 1,000 and 250 changes/s: to the last host',
     figures: [...figures.values()],
     notes,
     verdicts: [
       ...plain('copies a change of ours', of('ours', copies), atMost(25)),
-      ...[p50, p99, cpu].flatMap((part) => ratio(`${part}: ours / EBT`, of('ours', part), of('EBT', part))),
+      ...[p50, p99, slowP50, slowP99, cpu].flatMap((part) => ratio(`${part}: ours / EBT`, of('ours', part), of('EBT', part))),
       ...ratio(`CPU of ours / ${least}`, of('ours', cpu), of(least, cpu))
     ]
   }

@@ -39,9 +39,9 @@ const ceilings: SystemName[] = [ceiling, 'msgpackr', 'cbor-x']
 /** Rivals that keep state are to be left further behind. */
 const targets: Partial<Record<SystemName, number>> = { yjs: 3, Loro: 3, TinyBase: 3 }
 
-/** The README quotes these. One run is often a fifth off, so each has at least `headlineRunsMin`. */
-const headline: SystemName[] = ['ours', least, 'scuttlebutt', 'yjs', 'Loro', 'TinyBase']
-const headlineRunsMin = 9
+/** The stores. One run is often a fifth off, so each has at least `storeRunsMin`. */
+const stores: SystemName[] = ['ours', least, 'scuttlebutt', 'yjs', 'Loro', 'TinyBase']
+const storeRunsMin = 9
 
 const busier = 'CPU a change of the busier end, µs'
 
@@ -69,8 +69,8 @@ export async function store(bench: Bench): Promise<Outcome> {
     })
     return { '': perSecond, [busier]: busierUs }
   }
-  const main = await bench.interleaved(subjects.filter((name) => headline.includes(name)), 'changes/s', measure, headlineRunsMin)
-  const rest = await bench.interleaved(subjects.filter((name) => !headline.includes(name)), 'changes/s', measure)
+  const main = await bench.interleaved(subjects.filter((name) => stores.includes(name)), 'changes/s', measure, storeRunsMin)
+  const rest = await bench.interleaved(subjects.filter((name) => !stores.includes(name)), 'changes/s', measure)
   const [figures, notes] = [new Map([...main.figures, ...rest.figures]), [...main.notes, ...rest.notes]]
   const ours = figures.get('ours')
   return {

@@ -17,11 +17,12 @@ class AutomergeHost extends Tally implements System {
   private held = new Map<string, number>()
 
   listen(): Promise<number> {
-    return listen((socket) => this.join(socket))
+    return listen((socket) => this.join(socket, () => {}))
   }
 
   async connect(port: number): Promise<void> {
-    this.join(await dial(port))
+    const socket = await dial(port)
+    await new Promise<void>((resolve) => this.join(socket, resolve))
   }
 
   add(name: string, n: number): void {
@@ -58,7 +59,8 @@ class AutomergeHost extends Tally implements System {
     }
   }
 
-  private join(socket: net.Socket): void {
+  /** Calls `onSync` after each message with which this host holds all that the peer has named. */
+  private join(socket: net.Socket, onSync: () => void): void {
     this.peers.set(socket, Automerge.initSyncState())
     this.welcome()
     socket.on('error', () => {})
@@ -70,9 +72,15 @@ class AutomergeHost extends Tally implements System {
         const end = 4 + rest.readUInt32BE(0)
         this.hear(socket, rest.subarray(4, end))
         rest = rest.subarray(end)
+        if (this.holdsAllOf(socket)) onSync()
       }
     })
     this.sync()
+  }
+
+  private holdsAllOf(socket: net.Socket): boolean {
+    const heads = this.peers.get(socket)?.theirHeads
+    return Array.isArray(heads) && Automerge.getMissingDeps(this.doc, heads).length === 0
   }
 
   private hear(socket: net.Socket, message: Uint8Array): void {

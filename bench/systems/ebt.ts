@@ -13,6 +13,9 @@ type Content = { name: string; plus: number }
 
 type Entry = { author: string; sequence: number; content: Content }
 
+/** A number for each author: twice the length of its log, plus a flag; or -1 if the log is not wanted. */
+type Notes = Record<string, number>
+
 class Broadcast extends Tally implements System {
   private readonly ebt: ReturnType<typeof createEbt<Content>>
   private readonly logs = new Map<string, Entry[]>()
@@ -64,12 +67,14 @@ class Broadcast extends Tally implements System {
     return null
   }
 
-  /** Each end says its name in the first line; the streams begin then. */
+  /** Each end says its name in the first line; the streams begin then. Resolves when this host holds all that the peer's clock names. */
   private join(socket: net.Socket, client: boolean): Promise<void> {
     socket.on('error', () => {})
     socket.write(`${JSON.stringify(this.host)}\n`)
     return new Promise((resolve) => {
       let write: ((frame: unknown) => void) | null = null
+      let theirClock: Notes | null = null
+      let isInSync = false
       let rest = ''
       socket.setEncoding('utf8').on('data', (chunk: string) => {
         const lines = (rest + chunk).split('\n')
@@ -79,14 +84,21 @@ class Broadcast extends Tally implements System {
           if (write !== null) {
             if (isMessage(frame) && frame.sequence <= (this.logs.get(frame.author)?.length ?? 0)) this.copy()
             write(frame)
+            if (!isMessage(frame)) theirClock ??= frame as Notes
           } else {
             write = this.open(socket, String(frame), client)
             this.welcome()
-            resolve()
           }
         }
+        if (isInSync || theirClock === null) return
+        isInSync = this.holdsAllOf(theirClock)
+        if (isInSync) resolve()
       })
     })
+  }
+
+  private holdsAllOf(clock: Notes): boolean {
+    return Object.entries(clock).every(([author, note]) => note >> 1 <= (this.logs.get(author)?.length ?? 0))
   }
 
   private open(socket: net.Socket, other: string, client: boolean): (frame: unknown) => void {
