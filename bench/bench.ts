@@ -4,6 +4,7 @@
 import type { AnyDeeds } from './deeds.js'
 import type { Figure } from './figures.js'
 import { Host } from './host.js'
+import { LoadMeter } from './load.js'
 import { nodeFrom } from './newer-node.js'
 import { Server, type ServerName } from './server.js'
 import { isInstalled, missingFor, type SystemName } from './systems.js'
@@ -19,6 +20,8 @@ type Process = { end(): Promise<void> }
 export class Bench {
   /** What readers of the figures must know. Unlike a note, a remark is no failure. */
   readonly remarks: string[] = []
+  /** How busy other programs kept the machine during the measurements. */
+  readonly meter = new LoadMeter()
   /** The path of each rival's Node. */
   private readonly nodes = new Map<string, string>()
   private readonly processes = new Set<Process>()
@@ -124,7 +127,8 @@ export class Bench {
       }
     }
     for (const group of groups) {
-      await Promise.all(group.filter((subject) => !this.isClosed && !failed.has(subject)).map(once))
+      const subjects = group.filter((subject) => !this.isClosed && !failed.has(subject))
+      await this.meter.during(() => Promise.all(subjects.map(once)))
       await this.end()
     }
     return { figures, notes: [...failed.values()] }

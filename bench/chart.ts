@@ -15,12 +15,12 @@ export function chartOf(outcomes: readonly Result[]): string {
   let y = 30
   const machines = new Set<string>()
   const all: Figure[] = []
-  for (const { title, figures, machine, isQuick } of outcomes) {
+  for (const { title, figures, version, machine, isQuick } of outcomes) {
     const drawn = figures.filter(({ subject }) => !subject.includes(': '))
     if (drawn.length < 2) continue
     machines.add(isQuick ? `${machine}, a quick run` : machine)
     all.push(...drawn)
-    parts.push(text(12, y, title, 'title'))
+    parts.push(text(12, y, `${title} (pull-gossip ${version})`, 'title'))
     y += 14
     const max = Math.max(...drawn.map(({ runs }) => Math.max(...runs)))
     for (const figure of [...drawn].sort((a, b) => median(b.runs) - median(a.runs))) {

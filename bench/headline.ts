@@ -1,130 +1,64 @@
 /**
- * Writes the README's wins and losses. Each ratio divides two figures of docs/reference/benchmarks.md.
+ * Writes the README's table of speeds: our figure and the best rival's, from runs on a quiet machine.
  */
-import { plannedOf } from './planning.js'
+import { median, type Figure } from './figures.js'
+import { isQuiet } from './load.js'
 import type { Result } from './results.js'
-import { ratioOf, ratioText, standingOf, type Standing } from './rounded.js'
+import { figureText } from './rounded.js'
+import { rivalsOf } from './scoreboard.js'
 
-/** `row` and `ours` name lines of the benchmark page, and `rivals` some of their other products. */
-type Claim = {
-  what: string
-  row: string
-  /** Several lines give a range of ratios. */
-  ours: string[]
-  rivals: string[]
-  as: 'as many as' | 'as long as with' | 'as much CPU as' | 'as much traffic as'
-}
+/** `ours` is the subject of a figure in `row`. Of a rate, more is better. */
+type Line = { what: string; row: string; ours: string; unit: string; isRate?: true }
 
-const claims: readonly Claim[] = [
+const lines: readonly Line[] = [
+  { what: 'changes in bulk, from one host to another', row: 'store', ours: 'ours', unit: 'a second', isRate: true },
+  { what: 'delay of one change in a quiet program', row: 'latency', ours: 'ours: p50 of rare changes, µs', unit: 'µs' },
   {
-    what: 'Changes a second from one host to another, over TCP',
-    row: 'store',
-    ours: ['ours'],
-    rivals: ['Yjs', 'Loro', 'scuttlebutt', 'TinyBase'],
-    as: 'as many as'
-  },
-  {
-    what: 'Writes a second, when eight hosts all write at full speed',
-    row: 'saturated',
-    ours: ['ours'],
-    rivals: ['epidemic-broadcast-trees', 'scuttlebutt'],
-    as: 'as many as'
-  },
-  {
-    what: 'Delivering a single change',
-    row: 'latency',
-    ours: ['ours: p50, µs', 'ours: p50 of rare changes, µs'],
-    rivals: ['epidemic-broadcast-trees'],
-    as: 'as long as with'
-  },
-  {
-    what: 'Reaching all of eight hosts at 1,000 writes a second, for the slowest 1 % of writes',
+    what: 'p99 of the delay to all of eight hosts, at 250 writes a second',
     row: 'ring',
-    ours: ['ours: p99, ms'],
-    rivals: ['epidemic-broadcast-trees'],
-    as: 'as long as with'
+    ours: 'ours: p99 at 250 a second, ms',
+    unit: 'ms'
   },
+  { what: 'p99 of the delay to all of eight hosts, at 1,000 writes a second', row: 'ring', ours: 'ours: p99, ms', unit: 'ms' },
   {
-    what: 'Reconnecting after one of 3,000 writers has written',
+    what: 'traffic of a reconnect, after one of 3,000 writers has written',
     row: 'reconnect',
-    ours: ['ours: 3,000 writers, 1 changed, both ways'],
-    rivals: ['Yjs', 'epidemic-broadcast-trees'],
-    as: 'as much traffic as'
+    ours: 'ours: 3,000 writers, 1 changed, both ways',
+    unit: 'bytes'
   },
   {
-    what: "A hub's write that 1,000 peers confirm",
+    what: "a hub's CPU for a write that 1,000 peers confirm",
     row: 'hub',
-    ours: ['ours: a write that all confirm, cold', 'ours: a write that all confirm, warm'],
-    rivals: ['Socket.IO'],
-    as: 'as much CPU as'
-  },
-  {
-    what: 'Keeping 1,000 idle peers connected',
-    row: 'peers',
-    ours: ['ours'],
-    rivals: ['Redis', 'NATS'],
-    as: 'as much CPU as'
-  },
-  {
-    what: "A page's first sync of 30,000 encrypted messages",
-    row: 'join',
-    ours: ['a group: join'],
-    rivals: ['Yjs without encryption'],
-    as: 'as much CPU as'
-  },
-  {
-    what: 'Starting with 30,000 signed items',
-    row: 'social',
-    ours: ['ours at 30,000: a start, ms'],
-    rivals: ['ssb-db2'],
-    as: 'as much CPU as'
-  },
-  {
-    what: 'Showing the first hashtag after that start',
-    row: 'social',
-    ours: ['ours at 30,000: the first hashtag, ms'],
-    rivals: ['ssb-db2'],
-    as: 'as much CPU as'
-  },
-  {
-    what: 'Indexing replies and hashtags in the background after that start',
-    row: 'social',
-    ours: ['ours at 30,000: background work for threads, ms', 'ours at 30,000: background work for hashtags, ms'],
-    rivals: ['ssb-db2'],
-    as: 'as much CPU as'
-  },
-  {
-    what: 'Opening a list of 300,000 records',
-    row: 'records',
-    ours: ['ours at 300,000: CPU of the first window, ms'],
-    rivals: ['TinyBase', 'Yjs'],
-    as: 'as much CPU as'
+    ours: 'ours: a write that all confirm, warm',
+    unit: 'ms'
   }
 ]
 
-/** Returns the wins and the losses as two lists. Ties, and figures that were not measured, are left out. */
+/** A bare codec shows what a socket can carry, and is nothing that a user would take instead. */
+const codecs = ['msgpackr', 'cbor-x', 'doubleline']
+
+const fullNames: Record<string, string> = { 'EBT': 'epidemic-broadcast-trees', 'yjs': 'Yjs', 'socket.io': 'Socket.IO' }
+
+export function isInReadme(row: string): boolean {
+  return lines.some((line) => line.row === row)
+}
+
+/** Returns the table in Markdown. A line is left out unless it was measured on a quiet machine. */
 export function headlineOf(results: readonly Result[]): string {
-  const listOf = (standing: Standing): string => claims.flatMap((claim) => itemOf(results, claim, standing)).join('\n')
-  return ['pull-gossip does better at these:', listOf('better than'), 'It does worse at these:', listOf('worse than')].join(
-    '\n\n'
-  )
+  const quiet = results.filter(({ load }) => isQuiet(load))
+  return [
+    '| | pull-gossip | best rival | our version |',
+    '|---|---|---|---|',
+    ...lines.flatMap((line) => quiet.filter(({ row }) => row === line.row).flatMap((result) => textOf(line, result)))
+  ].join('\n')
 }
 
-function itemOf(results: readonly Result[], claim: Claim, standing: Standing): string[] {
-  const phrases = claim.rivals.flatMap((rival) => {
-    const ratios = ratiosTo(rival, results, claim, standing)
-    if (ratios.length === 0) return []
-    const ends = new Set([Math.min(...ratios), Math.max(...ratios)].map(ratioText))
-    return [`${[...ends].join(' to ')} times ${claim.as} ${rival}`]
-  })
-  return phrases.length === 0 ? [] : [`- ${claim.what}: ${new Intl.ListFormat('en').format(phrases)}.`]
-}
-
-function ratiosTo(rival: string, results: readonly Result[], { row, ours, as }: Claim, standing: Standing): number[] {
-  return ours.flatMap((subject) => {
-    const planned = plannedOf(results, row, subject)
-    const other = planned?.others.get(rival)
-    if (planned === undefined || other === undefined) return []
-    return standingOf(planned.ours, other, as === 'as many as') === standing ? [ratioOf(planned.ours, other)] : []
-  })
+function textOf({ what, row, ours: subject, unit, isRate }: Line, result: Result): string[] {
+  const ours = result.figures.find((figure) => figure.subject === subject)
+  if (ours === undefined) return []
+  const costOf = ({ runs }: Figure): number => isRate ? -median(runs) : median(runs)
+  const rivals = rivalsOf(ours, result).filter(({ name }) => !codecs.includes(name))
+  const [best] = rivals.sort((a, b) => costOf(a.figure) - costOf(b.figure))
+  const rival = best === undefined ? '' : `${fullNames[best.name] ?? best.name}: ${figureText(row, best.figure, unit)}`
+  return [`| ${what} | ${figureText(row, ours, unit)} | ${rival} | ${result.version} |`]
 }

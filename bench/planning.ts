@@ -1,15 +1,12 @@
 /**
  * Selects the figures that users plan with, as the tables of docs/reference/benchmarks.md and docs/recipes/accounts.md.
  */
-import type { Figure } from './figures.js'
+import { isQuiet, loadText } from './load.js'
 import type { Result } from './results.js'
-import { machinesText, medianText, runsText } from './rounded.js'
+import { figureText, machinesText, medianText, runsText } from './rounded.js'
 
 /** One line of the table. `ours` and the values of `others` are subjects of figures in `row`. */
 type Line = { what: string; row: string; unit: string; ours: string; others?: Record<string, string> }
-
-/** The figures of a line that were measured. */
-type Planned = { ours: Figure; others: Map<string, Figure> }
 
 const hosts: readonly Line[] = [
   {
@@ -33,13 +30,8 @@ const hosts: readonly Line[] = [
     ours: 'ours',
     others: { 'epidemic-broadcast-trees': 'EBT', scuttlebutt: 'scuttlebutt' }
   },
-  {
-    what: 'Delay until all of eight hosts have a write, at 1,000 writes a second; 99th percentile',
-    row: 'ring',
-    unit: 'ms',
-    ours: 'ours: p99, ms',
-    others: { 'epidemic-broadcast-trees': 'EBT: p99, ms', scuttlebutt: 'scuttlebutt: p99, ms' }
-  },
+  ofRing('250', 'p99 at 250 a second, ms'),
+  ofRing('1,000', 'p99, ms'),
   ofLatency('Delay from a write to the listener at a peer, with a change every 5 ms, after 6,000 changes; median', 'p50, µs'),
   ofLatency('Delay in a quiet program, with a change every 60 ms, after 300 changes; median', 'p50 of rare changes, µs'),
   { what: 'First sync of an empty host with a million counters', row: 'first', unit: 'names a second', ours: 'ours' },
@@ -235,6 +227,12 @@ function ofLatency(what: string, part: string): Line {
   return { what, row: 'latency', unit: 'µs', ours: `ours: ${part}`, others }
 }
 
+function ofRing(rate: string, part: string): Line {
+  const what = `Delay until all of eight hosts have a write, at ${rate} writes a second; 99th percentile`
+  const others = { 'epidemic-broadcast-trees': `EBT: ${part}`, scuttlebutt: `scuttlebutt: ${part}` }
+  return { what, row: 'ring', unit: 'ms', ours: `ours: ${part}`, others }
+}
+
 function ofReconnect(what: string, changed: number): Line {
   const part = `3,000 writers, ${changed} changed, both ways`
   const others = { Yjs: `yjs: ${part}`, 'epidemic-broadcast-trees': `EBT: ${part}` }
@@ -289,7 +287,8 @@ export function capacityOf(results: readonly Result[]): string {
     ...parts.map((part) => rowOf(part, (count) => figuresOf(count, part).map(medianText).join())),
     rowOf('number of runs', (count) => runsText(figuresOf(count, 'heap, MB'))),
     '',
-    `Each figure is the median of its runs, with ${result.machine}.`
+    `Each figure is the median of its runs. Version ${result.version} was measured ${loadText(result.load)},`,
+    `with ${result.machine}.`
   ].join('\n')
 }
 
@@ -298,8 +297,8 @@ export function planningOf(results: readonly Result[]): string {
   const tables = Object.entries(sections).flatMap(([title, lines]) => [
     `### ${title}`,
     '',
-    '| what | pull-gossip | others (same unit) | runs | benchmark name |',
-    '|---|---|---|---|---|',
+    '| what | pull-gossip | others (same unit) | runs | version | benchmark name |',
+    '|---|---|---|---|---|---|',
     ...lines.flatMap((line) => textOf(results, line)),
     ''
   ])
@@ -307,22 +306,17 @@ export function planningOf(results: readonly Result[]): string {
   return [...tables, machinesText(shown)].join('\n')
 }
 
-/** Returns the figures that the page shows in one line, or nothing if ours was not measured. */
-export function plannedOf(results: readonly Result[], row: string, subject: string): Planned | undefined {
-  const line = Object.values(sections).flat().find((one) => one.row === row && one.ours === subject)
-  const figures = results.find((one) => one.row === row)?.figures ?? []
-  const ours = figures.find((one) => one.subject === subject)
-  if (line === undefined || ours === undefined) return undefined
+/** Returns one line of a table, or nothing if our figure was not measured. */
+function textOf(results: readonly Result[], line: Line): string[] {
+  const { what, row, unit } = line
+  const result = results.find((one) => one.row === row)
+  const ours = result?.figures.find(({ subject }) => subject === line.ours)
+  if (result === undefined || ours === undefined) return []
   const others = Object.entries(line.others ?? {}).flatMap(([name, other]) => {
-    return figures.filter((one) => one.subject === other).map((figure) => [name, figure] as const)
+    return result.figures.filter(({ subject }) => subject === other).map((figure) => ({ name, figure }))
   })
-  return { ours, others: new Map(others) }
-}
-
-function textOf(results: readonly Result[], { what, row, unit, ours }: Line): string[] {
-  const planned = plannedOf(results, row, ours)
-  if (planned === undefined) return []
-  const others = [...planned.others].map(([name, figure]) => `${name} ${medianText(figure)}`)
-  const runs = runsText([planned.ours, ...planned.others.values()])
-  return [`| ${what} | ${medianText(planned.ours)} ${unit} | ${others.join('; ')} | ${runs} | \`${row}\` |`]
+  const othersText = others.map(({ name, figure }) => `${name} ${figureText(row, figure)}`).join('; ')
+  const runs = runsText([ours, ...others.map(({ figure }) => figure)])
+  const version = result.load === 'unknown' ? result.version : `${result.version}, ${isQuiet(result.load) ? 'quiet' : 'busy'}`
+  return [`| ${what} | ${figureText(row, ours, unit)} | ${othersText} | ${runs} | ${version} | \`${row}\` |`]
 }

@@ -9,11 +9,12 @@ import { renewed } from '../scripts/page.js'
 import { chartOf } from './chart.js'
 import type { Outcome } from './figures.js'
 import { headlineOf } from './headline.js'
+import type { Load } from './load.js'
 import { capacityOf, planningOf } from './planning.js'
 import { hasRivals, ratiosOf } from './scoreboard.js'
 
-/** The outcome of a row, and how it was measured. */
-export type Result = Outcome & { machine: string; isQuick: boolean; seconds?: number }
+/** The outcome of a row, and how it was measured. `version` is that of pull-gossip. */
+export type Result = Outcome & { version: string; machine: string; load: Load; isQuick: boolean; seconds?: number }
 
 const fileAt = (path: string): URL => new URL(path, import.meta.url)
 

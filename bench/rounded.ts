@@ -6,11 +6,25 @@ import { median, type Figure } from './figures.js'
 import type { Result } from './results.js'
 
 export function medianText({ runs }: Figure): string {
-  return median(runs).toLocaleString('en', { maximumSignificantDigits: 2 })
+  return numberText(median(runs))
+}
+
+/** The runs of these rows differ so much that a median alone would mislead. */
+const rowsWithRanges = ['ring']
+
+/** The median with its unit. In some rows, the lowest and the highest run follow in brackets. */
+export function figureText(row: string, figure: Figure, unit = ''): string {
+  const text = `${medianText(figure)} ${unit}`.trimEnd()
+  const [low, high] = [Math.min(...figure.runs), Math.max(...figure.runs)].map(numberText)
+  return rowsWithRanges.includes(row) && low !== high ? `${text} [${low} to ${high}]` : text
+}
+
+function numberText(value: number): string {
+  return value.toLocaleString('en', { maximumSignificantDigits: 2 })
 }
 
 /** Divides the medians, so that a reader gets the same ratio from the two printed figures. */
-export function ratioOf(one: Figure, other: Figure): number {
+function ratioOf(one: Figure, other: Figure): number {
   return median(one.runs) / median(other.runs)
 }
 

@@ -3,12 +3,14 @@
  *
  * Each row is printed and saved when it ends, so a run that is cut loses only its current row.
  */
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { cpus } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { Bench } from './bench.js'
+import { isInReadme } from './headline.js'
 import { buildHosts } from './host.js'
+import { isQuiet, loadText } from './load.js'
 import { record, save, type Result } from './results.js'
 import { rows, type Row } from './rows.js'
 import { missingFor, systemNames } from './systems.js'
@@ -45,6 +47,7 @@ const isTrial = values.quick || values.out !== undefined
 if (values.merge && isTrial) throw new Error('--merge writes the docs, so it takes neither --quick nor --out.')
 const isRecorded = values.merge || (!isTrial && values.only === undefined)
 const out = values.out ?? fileURLToPath(new URL('out', import.meta.url))
+const { version } = JSON.parse(readFileSync(new URL('../package.json', import.meta.url), 'utf8')) as { version: string }
 const machine = `Node ${process.versions.node}, ${cpus().length} × ${cpus()[0]?.model.trim() ?? 'unknown'}`
 
 // With this variable, Node reads all root certificates at its start. That hides most of the
@@ -68,6 +71,8 @@ await Promise.all(chosen.filter(({ canOverlap }) => canOverlap).map(run))
 
 if (failed.length > 0)
   say(`failed, wholly or in part: ${failed.join(', ')}. Repeat them with --only${isRecorded ? ' and --merge' : ''}.`)
+const leftOut = results.filter(({ row, load }) => isRecorded && isInReadme(row) && !isQuiet(load)).map(({ row }) => row)
+if (leftOut.length > 0) say(`left out of the README until measured on a quiet machine: ${leftOut.join(', ')}.`)
 process.exit(failed.length > 0 ? 1 : 0)
 
 async function run({ name, measure, seconds }: Row): Promise<void> {
@@ -80,8 +85,9 @@ async function run({ name, measure, seconds }: Row): Promise<void> {
   try {
     const outcome = await Promise.race([measure(bench), late])
     const tookSeconds = Math.round((performance.now() - startedAt) / 1_000)
-    const result = { ...outcome, remarks: bench.remarks, machine, isQuick: values.quick, seconds: tookSeconds }
-    console.log(`${tableOf(result)}\n  took ${result.seconds} s\n`)
+    const { remarks, meter: { load } } = bench
+    const result = { ...outcome, remarks, version, machine, load, isQuick: values.quick, seconds: tookSeconds }
+    console.log(`${tableOf(result)}\n  took ${result.seconds} s, ${loadText(load)}\n`)
     if (outcome.notes.length > 0) failed.push(name)
     results.push(result)
     if (isRecorded) record(result, rows.map((row) => row.name))

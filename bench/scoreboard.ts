@@ -3,8 +3,9 @@
  * that has one, so nobody has to remember to list a loss.
  */
 import { median, type Figure } from './figures.js'
+import { loadText } from './load.js'
 import type { Result } from './results.js'
-import { factorOf, machinesText, medianText, ratioText, runsText, standingOf } from './rounded.js'
+import { factorOf, figureText, machinesText, ratioText, runsText, standingOf } from './rounded.js'
 
 /** How to read the figures of a row that has rivals. */
 type Contest = {
@@ -23,11 +24,11 @@ const contests: Record<string, Contest> = {
   store: { title: 'Changes from one host to another, on different names', rates: /^changes\/s/ },
   increments: { title: 'Increments of the same 1,000 names', rates: /^increments\/s/ },
   latency: { title: 'Delay of one change, with one every 5 ms; rare changes come every 60 ms, in a new process' },
-  ring: { title: 'Eight hosts at 1,000 changes a second' },
+  ring: { title: 'Eight hosts at 1,000 changes a second, unless a line says 250' },
   saturated: { title: 'Eight hosts at full speed', rates: /./ },
   reconnect: { title: 'Bytes of a reconnect; rivals hold a tenth of our names or fewer, but as many writers' },
   lines: { title: 'First sync of pages over slow lines', rates: /pages that finished/, derived: /times the time/ },
-  idle: { title: 'An idle connection; rivals hold a hundredth of our names' },
+  idle: { title: 'An idle connection; rivals hold a hundredth of our names, which we hash once in the first 20 s' },
   stalled: { title: 'Growth of the heap while a peer is stopped' },
   signed: { title: 'Signed changes for each second of CPU', rates: /./ },
   social: {
@@ -72,34 +73,39 @@ export function ratiosOf(results: readonly Result[]): string {
   return [...sections, machinesText(results.filter(hasRivals))].join('\n\n')
 }
 
-function sectionOf({ row, figures, remarks = [] }: Result, contest: Contest): string {
+function sectionOf(result: Result, contest: Contest): string {
+  const { row, figures, version, load, remarks = [] } = result
   return [
     `### \`${row}\`: ${contest.title}`,
     '',
+    `Version ${version}, ${loadText(load)}.`,
+    '',
     `| what | ours | ${standings.join(' | ')} | runs |`,
     '|---|---|---|---|---|---|',
-    ...figures.flatMap((figure) => lineOf(figure, figures, contest)),
+    ...figures.flatMap((figure) => lineOf(figure, result, contest)),
     ...remarks.length === 0 ? [] : ['', ...remarks.map((remark) => `- In this row, ${remark}.`)]
   ].join('\n')
 }
 
 /** Returns the line of one of our figures, or nothing if no rival has that figure. */
-function lineOf(ours: Figure, figures: readonly Figure[], contest: Contest): string[] {
+function lineOf(ours: Figure, result: Result, contest: Contest): string[] {
   const what = ours.subject.replace(/\bours\b[:;,]? ?/, '') || ours.unit
-  const rivals = rivalsOf(ours, figures, contest)
+  const rivals = rivalsOf(ours, result)
   if (rivals.length === 0 || contest.derived?.test(what) === true) return []
   const isRate = contest.rates?.test(what) === true
   const cells = standings.map((standing) => {
     const found = rivals.filter(({ figure }) => standingOf(ours, figure, isRate) === standing)
-    return found.map(({ name, figure }) => `${name} ${medianText(figure)}${factorText(ours, figure)}`).join('; ')
+    return found.map(({ name, figure }) => `${name} ${figureText(result.row, figure)}${factorText(ours, figure)}`).join('; ')
   })
   const runs = runsText([ours, ...rivals.map(({ figure }) => figure)])
-  return [`| ${what} | ${medianText(ours)} | ${cells.join(' | ')} | ${runs} |`]
+  return [`| ${what} | ${figureText(result.row, ours)} | ${cells.join(' | ')} | ${runs} |`]
 }
 
-function rivalsOf(ours: Figure, figures: readonly Figure[], contest: Contest): { name: string; figure: Figure }[] {
-  const subject = ours.subject.replace(contest.variant ?? '', '')
-  const found = (contest.ours ?? /\bours\b/).exec(subject)
+/** Returns the same figure of each rival that has it. */
+export function rivalsOf(ours: Figure, { row, figures }: Result): { name: string; figure: Figure }[] {
+  const contest = contests[row]
+  const subject = ours.subject.replace(contest?.variant ?? '', '')
+  const found = (contest?.ours ?? /\bours\b/).exec(subject)
   if (found === null) return []
   const [before, after] = [subject.slice(0, found.index), subject.slice(found.index + found[0].length)]
   return figures

@@ -4,18 +4,23 @@
  */
 import { readFileSync } from 'node:fs'
 import test from 'tape'
+import { chartOf } from '../../bench/chart.js'
 import { headlineOf } from '../../bench/headline.js'
+import type { Load } from '../../bench/load.js'
 import { capacityOf, planningOf } from '../../bench/planning.js'
 import type { Result } from '../../bench/results.js'
-import { ratiosOf } from '../../bench/scoreboard.js'
-import { createStore, link, type Source, type Store } from '../../index.js'
+import { hasRivals, ratiosOf } from '../../bench/scoreboard.js'
+import { createStore, link, type Source, type Store, type StoreOptions } from '../../index.js'
 import { createStore as createPageStore } from '../../lib/entries/browser.js'
 import { doubleline } from '../../lib/protocol/wire/codec.js'
+import { Chance } from '../../lib/sim/chance.js'
 import { renewed } from '../../scripts/page.js'
 import { until } from '../support/nodes.js'
 import { flood, frame } from '../sim/cost.js'
-import { crowd } from '../sim/sketch-stories.js'
+import { crowd, crowdFrames } from '../sim/sketch-stories.js'
+import { made } from '../sim/world.js'
 import { Clock } from '../support/clock.js'
+import { FakePeer } from '../support/stores.js'
 import { pageOf, readme, root } from './pages.js'
 
 const figures = pageOf('docs/reference/benchmarks.md').text
@@ -71,6 +76,48 @@ test("an idle reconnect takes the stated bytes with 300 writers, and no more whe
   t.ok(await bytesWith(createPageStore, 300) <= many)
 })
 
+/** A hub that has one short value from each of 300 writers, and a store that has never met it. */
+function hubAndPeer(authorize: StoreOptions['authorize']): { clock: Clock; hub: Store; peer: Store } {
+  const clock = new Clock()
+  // The size of a sketch depends on the random IDs.
+  const chance = new Chance(1)
+  const options = { time: clock, now: clock.date, random: () => chance.next() }
+  const hub = crowd(clock, createStore({ ...options, host: 'hub', authorize }))
+  return { clock, hub, peer: createStore({ ...options, host: 'peer' }) }
+}
+
+/** Lets the first `count` writers of a crowd write their value again. */
+function overwrite(clock: Clock, hub: Store, count: number): void {
+  const visitor = new FakePeer(hub.createStream({ expected: false }))
+  for (const frame of crowdFrames(0)) visitor.say(frame)
+  for (let i = 0; i < count; i += 1) visitor.say(made([i, `writer-${i}~1`], [2], ['x'], [[2, 0]]))
+  clock.run(100)
+  visitor.stop()
+  clock.run(10)
+}
+
+test('a reconnect costs nearly as much as a first sync when 100 of 300 writers have written, and far less when 10 have', async (t) => {
+  for (const [count, min, max] of [[10, 0, 0.25], [100, 0.6, 1.2]] as const) {
+    const { clock, hub, peer } = hubAndPeer(undefined)
+    const first = await reconnect(hub, peer, clock)
+    overwrite(clock, hub, count)
+    const bytes = await reconnect(hub, peer, clock)
+    t.ok(bytes > min * first && bytes < max * first, `${count} writers: ${bytes} bytes, and ${first} at first`)
+  }
+})
+
+test('an idle reconnect behind a read filter pays for writers only when their writes were hidden or overwritten', async (t) => {
+  const idleBytes = async (isShown: boolean, overwritten: number): Promise<number> => {
+    const { clock, hub, peer } = hubAndPeer(({ host }) => host !== 'peer' || { read: () => isShown })
+    overwrite(clock, hub, overwritten)
+    await reconnect(hub, peer, clock)
+    return reconnect(hub, peer, clock)
+  }
+  t.ok(await idleBytes(true, 0) < 300, 'nothing was missed')
+  for (const bytes of [await idleBytes(false, 0), await idleBytes(true, 300)])
+    t.ok(bytes > 6_000 && bytes < 30_000, `${bytes} bytes`)
+})
+
 test('the figures of changes and floods match the simulation', (t) => {
   const { perWrite, most } = flood(false)
   t.ok(figures.includes(`| ${frame(1).bytes} bytes |`), `${frame(1).bytes} bytes for one change`)
@@ -85,48 +132,92 @@ test('the ratios match the last full benchmark', (t) => {
   const accounts = pageOf('docs/recipes/accounts.md').text
   t.equal(accounts, renewed(accounts, 'capacity', capacityOf(outcomes)), 'and those of a page')
   t.equal(readme.text, renewed(readme.text, 'headline', headlineOf(outcomes)), 'and so do those of the README')
+  t.equal(readFileSync(`${root}bench/bench.svg`, 'utf8'), chartOf(outcomes.filter(hasRivals)), 'and so does the chart')
   t.end()
 })
 
 /** A row with these runs for each subject, and without verdicts. */
-function resultOf(row: string, unit: string, runsBySubject: Record<string, number[]>): Result {
+function resultOf(row: string, unit: string, runsBySubject: Record<string, number[]>, load: Load = 0): Result {
   const measured = Object.entries(runsBySubject).map(([subject, runs]) => ({ subject, unit, runs }))
-  return { row, title: '', figures: measured, verdicts: [], notes: [], machine: 'a machine', isQuick: false }
+  return {
+    row,
+    title: '',
+    figures: measured,
+    verdicts: [],
+    notes: [],
+    version: '1.2.3',
+    machine: 'a machine',
+    load,
+    isQuick: false
+  }
 }
 
-test('the README, the manual and the scoreboard divide the same medians when single runs have other ratios', (t) => {
+test('the README, the manual and the scoreboard show the same medians when single runs have other ratios', (t) => {
   const results = [resultOf('store', 'changes/s', { ours: [100, 400, 900], yjs: [100, 50, 200], Loro: [800] })]
   t.match(planningOf(results), /\| 400 a second \| Yjs 100; Loro 800 \| 1 to 3 \|/)
-  t.match(headlineOf(results), /better.*: 4\.0 times as many as Yjs\..*worse.*: 0\.50 times as many as Loro\./s)
+  t.match(headlineOf(results), /\| 400 a second \| Loro: 800 a second \|/)
   t.ok(ratiosOf(results).includes('| changes/s | 400 | yjs 100 (4.0 ×) |  | Loro 800 (2.0 ×) | 1 to 3 |'))
   t.end()
 })
 
-test('the README lacks none of its ratios when no recorded result is a tie', (t) => {
-  const apart = outcomes.map((result) => ({
-    ...result,
-    figures: result.figures.map((figure) => ({ ...figure, runs: [/^(ours|a group)/.test(figure.subject) ? 2 : 1] }))
-  }))
-  t.equal(headlineOf(apart).match(/2\.0 times as/g)?.length, 19)
-  t.end()
-})
-
-test('the README and the scoreboard name no winner when a ratio is printed as 0.9 to 1.1', (t) => {
-  for (const [ours, isTie] of [[86, false], [90, true], [100, true], [110, true], [114, true], [116, false]] as const) {
-    const results = [resultOf('peers', 'ms', { ours: [ours], NATS: [100] })]
-    const isLevel = /\| {2}\| NATS [^|]+\| {2}\|/.test(ratiosOf(results))
-    t.deepEqual([headlineOf(results).includes('NATS'), isLevel], [!isTie, isTie], `${ours} to 100`)
+test('the README has a line for each of its rows when all were measured on a quiet machine', (t) => {
+  const table = headlineOf(outcomes.map((result) => ({ ...result, load: 0 })))
+  for (const line of ['in bulk', 'one change', '1,000 writes a second', 'a reconnect', 'a hub']) {
+    t.match(table, new RegExp(`${line}.* \\| \\d.* \\| \\S+: \\d`), `${line}: ours and a rival`)
   }
   t.end()
 })
 
-test('the README gives a range when a hub was measured cold and warm, and one ratio when only cold', (t) => {
-  const writes = (when: string, ms: number) => ({
-    [`ours: a write that all confirm, ${when}`]: [ms],
-    [`socket.io: a write that all confirm, ${when}`]: [10]
-  })
-  t.match(headlineOf([resultOf('hub', 'ms', writes('cold', 30))]), /: 3\.0 times/)
-  t.match(headlineOf([resultOf('hub', 'ms', { ...writes('cold', 30), ...writes('warm', 20) })]), /: 2\.0 to 3\.0 times/)
+test('the README names the best rival, whoever wins, and no bare codec or lower bound', (t) => {
+  const rates = { ours: [400], yjs: [300], NATS: [100], msgpackr: [900], 'raw JSON': [999] }
+  t.match(headlineOf([resultOf('store', 'changes/s', rates)]), /\| 400 a second \| Yjs: 300 a second \|/)
+  const delays = {
+    'ours: p99, ms': [60],
+    'EBT: p99, ms': [13],
+    'scuttlebutt: p99, ms': [12],
+    'the least a flood does: p99, ms': [7]
+  }
+  t.match(headlineOf([resultOf('ring', 'ms', delays)]), /\| 60 ms \| scuttlebutt: 12 ms \|/)
+  t.end()
+})
+
+test('the README leaves a result out unless its machine was quiet, and the other pages say what is known', (t) => {
+  const loads: [Load, isShown: boolean, inManual: string, inScoreboard: string][] = [
+    [0.1, true, '1.2.3, quiet', 'a quiet machine (other programs used 10 %'],
+    [0.11, false, '1.2.3, busy', 'a busy machine (other programs used 11 %'],
+    ['quiet', true, '1.2.3, quiet', 'a quiet machine.'],
+    ['busy', false, '1.2.3, busy', 'a busy machine.'],
+    ['unknown', false, '1.2.3', 'load is unknown']
+  ]
+  for (const [load, isShown, inManual, inScoreboard] of loads) {
+    const results = [resultOf('store', 'changes/s', { ours: [400], yjs: [100] }, load)]
+    t.equal(headlineOf(results).includes('400'), isShown, String(load))
+    t.ok(planningOf(results).includes(`| ${inManual} |`), inManual)
+    t.ok(ratiosOf(results).includes(inScoreboard), inScoreboard)
+  }
+  t.end()
+})
+
+test('every page names the version that a result measured', (t) => {
+  const results = [resultOf('store', 'changes/s', { ours: [400], yjs: [100] }), resultOf('social', 'MB', {})]
+  for (const write of [headlineOf, planningOf, capacityOf, ratiosOf, chartOf]) t.match(write(results), /1\.2\.3/, write.name)
+  t.deepEqual(outcomes.filter(({ version }) => !/^\d+\.\d+\.\d+/.test(version)), [])
+  t.end()
+})
+
+test('every page gives the range of the runs for both rates of the ring', (t) => {
+  for (const part of ['p99, ms', 'p99 at 250 a second, ms']) {
+    const results = [resultOf('ring', 'ms', { [`ours: ${part}`]: [17, 149, 60], [`EBT: ${part}`]: [5, 13, 25] })]
+    for (const write of [headlineOf, planningOf, ratiosOf]) t.match(write(results), /\[17 to 150\].*\[5 to 25\]/, write.name)
+  }
+  t.end()
+})
+
+test('the scoreboard names no winner when a ratio is printed as 0.9 to 1.1', (t) => {
+  for (const [ours, isTie] of [[86, false], [90, true], [100, true], [110, true], [114, true], [116, false]] as const) {
+    const results = [resultOf('peers', 'ms', { ours: [ours], NATS: [100] })]
+    t.equal(/\| {2}\| NATS [^|]+\| {2}\|/.test(ratiosOf(results)), isTie, `${ours} to 100`)
+  }
   t.end()
 })
 
