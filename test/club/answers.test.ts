@@ -44,6 +44,12 @@ test("ends the process at an app's own uncaught error when callers have left bef
   t.deepEqual([status, /^Error: a bug of the app/m.test(stderr)], [1, true])
 })
 
+test("calls an app's crash handler only for the app's own error when callers leave generators and children", slow, async (t) => {
+  const { status, stdout, stderr } = leave('ending', 'throw')
+  t.deepEqual([status, stdout], [3, 'running: []\n'])
+  t.match(stderr, /^The crash handler got Error: a bug of the app/m)
+})
+
 test('has cancelled an open stream when the pub has closed', async (t) => {
   let isCancelled = false
   const source = new ReadableStream({

@@ -1,8 +1,10 @@
 /**
  * A program for answers.test.ts: runs a pub, and leaves each sort of stream in each way.
  *
- * It exits with 0 once every source has stopped. Its arguments are a folder and a key of `sorts`.
+ * It exits with 0 once every source has stopped. Its arguments are a folder, a key of `sorts`, and
+ * maybe `throw`, which ends it with an error of its own. With the sort `ending`, it has a crash handler.
  */
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createReadStream, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
@@ -40,7 +42,22 @@ const late = (step: (stream: ReadableStreamDefaultController) => unknown) => (st
   return new ReadableStream({ start: (stream) => (own = stream).enqueue(bytes()), cancel: () => void setImmediate(next) })
 }
 
+async function* slow(stopped: () => void): AsyncGenerator<Uint8Array> {
+  try {
+    yield bytes()
+    await pause(2_500)
+  } finally {
+    stopped()
+  }
+}
+
+function child(stopped: () => void): Readable {
+  return spawn(process.execPath, ['-e', 'console.log(1); setTimeout(() => {}, 2_500)']).on('close', stopped).stdout
+}
+
 const sorts: Record<string, Record<string, Source>> = {
+  // These are correct, but end long after their callers have left. `events` is sent as server-sent events.
+  ending: { slow, events: slow, child, childToWeb: (stopped) => Readable.toWeb(child(stopped)) },
   usual: {
     small: (stopped) => file('small', stopped),
     large: (stopped) => file('large', stopped),
@@ -56,14 +73,7 @@ const sorts: Record<string, Record<string, Source>> = {
     closes: late((stream) => stream.close()),
     rejects: late(async (stream) => stream.close()),
     piped: (stopped) => late((stream) => stream.close())(stopped).pipeThrough(new TransformStream()),
-    async *slow(stopped) {
-      try {
-        yield bytes()
-        await pause(2_500)
-      } finally {
-        stopped()
-      }
-    },
+    slow,
     failsToCancel: (stopped) =>
       new ReadableStream({
         start: (stream) => stream.enqueue(bytes()),
@@ -94,8 +104,15 @@ const routesAt = (prefix: string) =>
   Object.fromEntries(sources.map(([name, source]) => [`GET /${prefix}/${name}`, () => {
     const call = { name }
     running.add(call)
-    return new Response(source(() => void running.delete(call)))
+    const headers = name === 'events' ? { 'content-type': 'text/event-stream' } : {}
+    return new Response(source(() => void running.delete(call)), { headers })
   }]))
+if (sort === 'ending') {
+  process.once('uncaughtException', (error) => {
+    console.error(`The crash handler got ${error.stack}`)
+    process.exit(3)
+  })
+}
 const net = 'club'
 const pub = await startPub({
   net,

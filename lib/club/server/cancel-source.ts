@@ -8,6 +8,8 @@
  * 1. `StreamedBody` first leaves the stream unread, so that most sources end or become idle.
  * 2. From the first cancel on, an uncaught error of a write to a closed stream is only a warning.
  *    Every other uncaught error ends the process as usual.
+ * 3. If Node's adapter has made that write, the app's crash handler is not called, because the app
+ *    has done nothing wrong, and most such handlers exit.
  */
 import { warn } from '../../base/warn.js'
 
@@ -18,19 +20,6 @@ class Cancelled extends Error {
 /** Visitors can cause these errors at will, so each place in the code is reported once. */
 const reportedPlaces = new Set<string>()
 
-/**
- * Whether a stream may be Node's adapter for a file or a generator. That adapter throws if its source
- * ends in a read that a cancel has overtaken, and it cannot stop the source before that read anyway.
- */
-export function isByteStream(stream: ReadableStream<Uint8Array>): boolean {
-  try {
-    stream.getReader({ mode: 'byob' }).releaseLock()
-    return true
-  } catch {
-    return false
-  }
-}
-
 /** Cancels a stream, which ends a pending read too. */
 export function cancelSource(reader: ReadableStreamDefaultReader<Uint8Array>): void {
   process.off('uncaughtExceptionMonitor', surviveLateWrite).on('uncaughtExceptionMonitor', surviveLateWrite)
@@ -39,10 +28,25 @@ export function cancelSource(reader: ReadableStreamDefaultReader<Uint8Array>): v
 
 /** Node calls a monitor just before it looks for listeners, so this handles only the one error. */
 function surviveLateWrite(error: unknown): void {
-  if (isLateWrite(error)) process.once('uncaughtException', report)
+  // With a capture callback, such as that of a domain, Node calls no listeners.
+  if (!isLateWrite(error) || process.hasUncaughtExceptionCaptureCallback()) return
+  if (isFromAdapter(error)) skipListenersOnce()
+  else process.once('uncaughtException', report)
 }
 
-function isLateWrite(error: unknown): boolean {
+function skipListenersOnce(): void {
+  const listeners = process.rawListeners('uncaughtException') as NodeJS.UncaughtExceptionListener[]
+  process.removeAllListeners('uncaughtException').once('uncaughtException', () => {
+    for (const listener of listeners) process.on('uncaughtException', listener)
+  })
+}
+
+/** Whether the write comes from `new Response(iterable)` or from `Readable.toWeb`. */
+function isFromAdapter({ code, stack = '' }: NodeJS.ErrnoException): boolean {
+  return code === 'ERR_INVALID_STATE' && /^ +at .*(\bundici[\\/]|node:internal\/webstreams\/adapters)/m.test(stack)
+}
+
+function isLateWrite(error: unknown): error is Error {
   if (!(error instanceof Error)) return false
   if (error instanceof Cancelled || error.cause instanceof Cancelled) return true
   const { code, message, stack = '' } = error as NodeJS.ErrnoException

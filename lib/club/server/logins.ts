@@ -9,7 +9,7 @@ import type { IncomingMessage } from 'node:http'
 import { isIdentity, verifyBytes, type Identity } from '../../entries/signed.js'
 import { loginText } from '../shared/login.js'
 import { Refusal, statuses } from '../shared/refusal.js'
-import { cancelSource, isByteStream } from './cancel-source.js'
+import { cancelSource } from './cancel-source.js'
 import { readJson, type MemberRoutes, type PublicRoutes } from './http.js'
 import type { Members } from './members.js'
 import type { Origins } from './origins.js'
@@ -48,7 +48,6 @@ export class Logins {
   /** An answer can be a stream that stays open for days. It must not outlast a removal. */
   #whileMember(member: Identity, response: Response): Response {
     if (response.body === null) return response
-    const isBytes = isByteStream(response.body as ReadableStream<Uint8Array>)
     const reader = (response.body as ReadableStream<Uint8Array>).getReader()
     const pull = async (stream: ReadableStreamDefaultController<Uint8Array>): Promise<void> => {
       const { done, value } = await reader.read()
@@ -57,9 +56,7 @@ export class Logins {
       this.members.check(member)
       stream.enqueue(value)
     }
-    const source = { pull, cancel: (reason: unknown) => reader.cancel(reason) }
-    if (isBytes) Object.assign(source, { type: 'bytes' })
-    return new Response(new ReadableStream(source, { highWaterMark: 0 }), response)
+    return new Response(new ReadableStream({ pull, cancel: (reason) => reader.cancel(reason) }, { highWaterMark: 0 }), response)
   }
 
   #memberOf(request: IncomingMessage): Identity {

@@ -2,18 +2,14 @@
  * Sends the body of a route's `Response` as it comes, and stops its source when the caller leaves.
  */
 import type { ServerResponse } from 'node:http'
-import { cancelSource, isByteStream } from './cancel-source.js'
+import { cancelSource } from './cancel-source.js'
 
 /** The time that a source gets for its first bytes, and to become idle before it is cancelled. */
 const graceMs = 1_000
 
-/** A byte stream is cancelled between two reads, or else after this time, because it may stay silent forever. */
-const readMsMax = 10_000
-
 export class StreamedBody {
   readonly #reader: ReadableStreamDefaultReader<Uint8Array>
   readonly #graceMs: number
-  readonly #isBytes: boolean
   #next: ReturnType<ReadableStreamDefaultReader<Uint8Array>['read']>
   #isStopped = false
   #onStop = (): void => {}
@@ -21,7 +17,6 @@ export class StreamedBody {
   constructor(stream: ReadableStream<Uint8Array>, contentType: string, private readonly response: ServerResponse) {
     // Server-sent events often begin with silence, and never end, so a wait would gain nothing.
     this.#graceMs = /^text\/event-stream/i.test(contentType) ? 0 : graceMs
-    this.#isBytes = this.#graceMs > 0 && isByteStream(stream)
     this.#reader = stream.getReader()
     // Even HEAD needs a read, because Node does not close a file that is cancelled unread.
     this.#next = this.#reader.read()
@@ -80,12 +75,7 @@ export class StreamedBody {
     if (this.#isStopped) return
     this.#isStopped = true
     this.#onStop()
-    const cancel = (): void => cancelSource(this.#reader)
-    const cancelAfterRead = (): void => {
-      timer = setTimeout(cancel, readMsMax)
-      this.#next.then(cancel, () => {})
-    }
-    let timer = setTimeout(this.#isBytes ? cancelAfterRead : cancel, this.#graceMs)
+    const timer = setTimeout(() => cancelSource(this.#reader), this.#graceMs)
     void this.ended.then(() => clearTimeout(timer))
   }
 }
