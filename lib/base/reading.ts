@@ -3,11 +3,16 @@
  *
  * A result must stay deeply equal to a plain `{ coherent, value }`. That rules out a class, although
  * it would be faster, and also `valueOf`, which some libraries for deep equality call.
+ *
+ * The price is about 1,800 instructions for each numeric result on Node 20, which makes a bulk write
+ * a fifth dearer. Of 17 other ways to make a result, every fast one broke a released behaviour.
  */
 
+type Holder = { value: unknown; toString(): string }
+
 const conversion = {
-  value(this: { value: unknown }): unknown {
-    return primitiveOf(this)
+  value(this: Holder, hint: string): unknown {
+    return primitiveOf(this, hint)
   }
 }
 
@@ -20,13 +25,24 @@ export function readingOf<Value>(coherent: boolean, value: Value): { coherent: b
   return isNumeric(value) ? Object.defineProperty(reading, Symbol.toPrimitive, conversion) : reading
 }
 
-/** Implements `Symbol.toPrimitive`: the number, or else JSON. Node's `%s` prints this too. */
-export function primitiveOf(holder: { value: unknown }): unknown {
-  const { value } = holder
+/** Implements `Symbol.toPrimitive`. Without a number, `holder` compares and adds like any object. */
+export function primitiveOf(holder: Holder, hint: string): unknown {
+  return hint === 'string' ? textOf(holder) : numberIn(holder) ?? holder.toString()
+}
+
+/** The text for templates and for Node's `%s`: the number, or else JSON. A log line must never throw. */
+function textOf(holder: Holder): string {
+  try {
+    return String(numberIn(holder) ?? JSON.stringify(holder, (_, one: unknown) => (typeof one === 'bigint' ? `${one}` : one)))
+  } catch {
+    // A number type of the user may have a cycle, or a method that throws.
+    return holder.toString()
+  }
+}
+
+function numberIn({ value }: Holder): unknown {
   const number = isNumeric(value) ? value.valueOf() : null
-  if (typeof number !== 'object') return number
-  // A number type of the user may hold a bigint, for which `JSON.stringify` would throw.
-  return JSON.stringify(holder, (_, one: unknown) => (typeof one === 'bigint' ? `${one}` : one))
+  return typeof number === 'object' ? null : number
 }
 
 /** A number type of the user, such as a decimal class, counts if it defines `valueOf`. */

@@ -103,8 +103,8 @@ export class Value<T> extends Shown {
   }
 
   /** @internal */
-  [Symbol.toPrimitive](): unknown {
-    return primitiveOf(this)
+  [Symbol.toPrimitive](hint: string): unknown {
+    return primitiveOf(this, hint)
   }
 
   /** The value that `JSON.stringify` shows: the name and the result of `read`. */

@@ -4,6 +4,7 @@
 import { format, inspect, isDeepStrictEqual } from 'node:util'
 import test from 'tape'
 import { bigint, createStore, link, type Numbers } from '../../../index.js'
+import { createClient } from '../../../lib/entries/client.js'
 import { distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
 
 /** TypeScript refuses these comparisons, but JavaScript runs them. */
@@ -52,7 +53,48 @@ test('treats a result like a plain object when it is printed, copied or compared
   t.ok(isDeepStrictEqual(result, plain))
   const views: ((one: object) => unknown)[] = [inspect, JSON.stringify, structuredClone, (one) => ({ ...one })]
   for (const view of views) t.deepEqual(view(result), view(plain))
-  t.equal(format('%s %s %s', result, store.counter('n'), store.set('n')), '1 1 {"name":"n","coherent":true,"value":[]}')
   t.deepEqual([store.set('n'), store.register('n').write({ valueOf: 1 }), store.register('n')].map(Number), [NaN, NaN, NaN])
+  t.end()
+})
+
+test('prints the value when a handle or a result is put into a text, also after the store has closed', async (t) => {
+  const store = createStore({ host: 'a' })
+  const [counter, register] = [store.counter('n'), store.register('r')]
+  const results = [counter.increment(42), store.counter('n', bigint).increment(7n), register.write('hello')]
+  const line = `42 7 { coherent: true, value: 'hello' } 42 {"name":"r","coherent":true,"value":"hello"}`
+  t.equal(format('%s %s %s %s %s', ...results, counter, register), line)
+  t.equal(`${counter} ${results[0]}`, '42 42')
+  await store.close()
+  t.match(format('%s %s', counter, register), /^42 .*"hello"/)
+})
+
+test("prints a client's handles when nobody has subscribed to them", async (t) => {
+  const client = createClient({ connect: () => new Promise<string>(() => {}) })
+  const [counter, set] = [client.counter('n'), client.set('s')]
+  const line = '0 {"name":"s","coherent":false,"value":[]}'
+  t.equal(format('%s %s', counter, set), line)
+  await client.close()
+  t.equal(format('%s %s', counter, set), line)
+})
+
+test('prints a counter without throwing when its number type has no JSON', (t) => {
+  const fail = (): never => {
+    throw new Error('no conversion')
+  }
+  const cycle: Record<string, unknown> = {}
+  cycle['self'] = cycle
+  const texts = [{ cents: 5n }, cycle, { toJSON: fail }, { valueOf: fail }].map((zero: object) => {
+    const same = (): object => zero
+    const odd: Numbers<object> = { name: 'odd', zero, add: same, subtract: same, compare: () => 0, encode: () => 0, decode: same }
+    return format('%s', createStore({ host: 'a', numbers: [odd] }).counter('n', odd))
+  })
+  t.deepEqual(texts, ['{"name":"n","coherent":true,"value":{"cents":"5"}}', ...Array(3).fill('[object Object]')])
+  t.end()
+})
+
+test('adds and compares a handle like any object when its value is no number', (t) => {
+  const store = createStore({ host: 'a' })
+  const [first, second] = [store.set('a'), store.set('b')] as unknown as [string, string]
+  t.deepEqual([first + '', first < second], ['[object Object]', false])
   t.end()
 })

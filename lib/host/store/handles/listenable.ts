@@ -61,8 +61,8 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
   }
 
   /** @internal */
-  [Symbol.toPrimitive](): unknown {
-    return primitiveOf(this)
+  [Symbol.toPrimitive](hint: string): unknown {
+    return primitiveOf(this, hint)
   }
 
   /** The value that `JSON.stringify` shows: the name and the result of `read`. */
