@@ -1,9 +1,10 @@
 /**
- * Parses JSON that may hold an application's objects.
+ * Parses JSON. The linter allows `JSON.parse` only here.
  *
  * Node 24 and 26 can misread an object key that has an escape, as the key of an earlier object:
  * https://github.com/nodejs/node/issues/63785. Keys without an escape are always read correctly.
  */
+/* oxlint-disable no-restricted-properties -- this file works around the bug */
 
 /** Whether this engine has the bug. The first object must be alive while the second is parsed. */
 const canMisread = /* @__PURE__ */ (() => {
@@ -14,26 +15,35 @@ const canMisread = /* @__PURE__ */ (() => {
 /** The end of a key with an escape. It may also match inside a string, which only costs time. */
 const escapedKey = /\\.[^"\\]*"\s*:/
 
-/** The content of a string, and its colon if it is a key. */
-const quoted = /"([^"\\]*(?:\\.[^"\\]*)*)"(\s*:)?/g
+/** A string, and its colon if it is a key. */
+const quoted = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?/g
 
-/** Like `JSON.parse`. If the engine has the bug, escaped keys are replaced by placeholders, and put back afterwards. */
+/** Like `JSON.parse`, but it reads every key correctly. */
 export function parseJson(text: string): unknown {
   // This also rejects invalid text, on which `quoted` would be slow.
   const value: unknown = JSON.parse(text)
-  if (!canMisread || !text.includes('\\') || !escapedKey.test(text)) return value
-  const keys: string[] = []
-  // A placeholder is `#` and a number, so a key that begins with `#` gets one too.
-  const masked = text.replace(quoted, (all, content: string, colon?: string) => {
-    if (colon === undefined || !/^#|\\/.test(content)) return all
-    return `"#${keys.push(JSON.parse(`"${content}"`) as string) - 1}":`
-  })
-  return unmask(JSON.parse(masked), keys)
+  const isSuspect = canMisread && typeof value === 'object' && value !== null && text.includes('\\') && escapedKey.test(text)
+  return isSuspect ? parseWithNumberedKeys(text) : value
 }
 
-function unmask(value: unknown, keys: readonly string[]): unknown {
-  if (typeof value !== 'object' || value === null) return value
-  if (Array.isArray(value)) return value.map((item) => unmask(item, keys))
-  const keyOf = (key: string): string => (key.startsWith('#') ? keys[Number(key.slice(1))] as string : key)
-  return Object.fromEntries(Object.entries(value).map(([key, item]) => [keyOf(key), unmask(item, keys)]))
+/** Parses valid JSON with a rising number in place of each key, and then puts the keys back. */
+export function parseWithNumberedKeys(text: string): unknown {
+  const keys: string[] = []
+  const numbered = text.replace(quoted, (all, key: string, colon?: string) => {
+    return colon === undefined ? all : `"#${keys.push(JSON.parse(key) as string) - 1}":`
+  })
+  const withKeys = (object: object): object =>
+    Object.fromEntries(Object.entries(object).map(([number, item]) => [keys[Number(number.slice(1))] as string, item]))
+  // A list instead of recursion, because `JSON.parse` accepts any depth.
+  const root = { value: JSON.parse(numbered) as unknown }
+  const holders: Record<string, unknown>[] = [root]
+  for (const holder of holders) {
+    for (const [key, item] of Object.entries(holder)) {
+      if (typeof item !== 'object' || item === null) continue
+      // The key is an own property, so this is safe for `__proto__` too.
+      holder[key] = Array.isArray(item) ? item : withKeys(item)
+      holders.push(holder[key] as Record<string, unknown>)
+    }
+  }
+  return root.value
 }

@@ -60,6 +60,6 @@ async function answerOf<T>(path: string, init: RequestInit): Promise<T> {
 }
 
 async function reason(response: Response): Promise<string> {
-  const answer = await response.json().catch(() => null) as { message?: unknown } | null
+  const answer = await response.text().then(parseJson).catch(() => null) as { message?: unknown } | null
   return typeof answer?.message === 'string' ? answer.message : `status ${response.status}`
 }

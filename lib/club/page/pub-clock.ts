@@ -8,6 +8,7 @@
  * right clock would date a write in the future. So after a gap, a clock that was slow counts as
  * right, unless it is still behind the time that the pub told last.
  */
+import { parseJson } from '../../base/parse-json.js'
 import { browser } from './browser-types.js'
 
 const answerMsMax = 3000
@@ -51,7 +52,7 @@ export class PubClock {
   async compare(): Promise<void> {
     const askedAt = Date.now()
     const answer = fetch(`${browser.location.origin}/club/time`, { signal: AbortSignal.timeout(answerMsMax) })
-    const pubAt = await answer.then((response): Promise<unknown> => response.json()).catch(() => null)
+    const pubAt = await answer.then(async (response) => parseJson(await response.text())).catch(() => null)
     const isFresh = Math.abs(Date.now() - askedAt) <= answerMsMax // The device may have slept.
     if (typeof pubAt !== 'number' || !isFresh) return
     this.#noteJump()

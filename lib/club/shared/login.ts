@@ -82,7 +82,7 @@ export class Login {
 /** Posts JSON without a login, and resolves with the answer. */
 export async function post(url: string, body: unknown): Promise<unknown> {
   const response = await request(url, { method: 'POST', body: JSON.stringify(body) })
-  return response.json()
+  return parseJson(await response.text())
 }
 
 async function request(url: string, options: RequestInit): Promise<Response> {
