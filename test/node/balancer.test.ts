@@ -134,6 +134,50 @@ test('becomes coherent after a scale-down when the balancer first leads to this 
   t.deepEqual([a.store.coherent, a.peers().map(({ host }) => host)], [true, ['b']])
 })
 
+/** Lets replica "new" meet "old" through their balancer. Then "old" goes, and the balancer leads only to "new". */
+async function deployed(how: 'closes' | 'crashes', options: HostOptions = {}): Promise<Fleet> {
+  const fleet = new Fleet(1, {})
+  let backend = 1
+  fleet.balancers.set(front, () => uriOf(backend))
+  fleet.start('old', { connect: front })
+  fleet.start('new', { connect: front, ...options })
+  await fleet.run(60_000)
+  backend = 2
+  if (how === 'closes') void fleet.node('old').close()
+  else fleet.crash('old')
+  await fleet.run(1_000)
+  return fleet
+}
+
+for (const how of ['closes', 'crashes'] as const) {
+  test(`becomes coherent, and still finds a later replica, when the only other one ${how}`, async (t) => {
+    const fleet = await deployed(how)
+    const { store } = fleet.node('new')
+    t.equal(store.coherent, false)
+    await fleet.run(59_000)
+    t.deepEqual([store.coherent, store.doubts()], [true, []])
+    fleet.start('later')
+    fleet.balancers.set(front, () => uriOf(3))
+    await fleet.run(31_000)
+    t.deepEqual(fleet.node('new').peers().map(({ host }) => host), ['later'])
+  })
+}
+
+test('dials a balancer no more when it is disconnected after its other replica has gone', async (t) => {
+  const fleet = await deployed('crashes')
+  await fleet.run(120_000)
+  fleet.node('new').disconnect(front)
+  const { length } = fleet.dials
+  await fleet.run(120_000)
+  t.equal(fleet.dials.length, length)
+})
+
+test('keeps waiting for a gone replica when it is in expect', async (t) => {
+  const fleet = await deployed('crashes', { expect: ['old'] })
+  await fleet.run(120_000)
+  t.equal(fleet.node('new').store.coherent, false)
+})
+
 test('finds a new host at a name after another one has restarted, and has dialled first', async (t) => {
   const fleet = new Fleet(1, {})
   fleet.names.set(name, [1, 2].map((i) => uriOf(i)))

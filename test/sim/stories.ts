@@ -231,6 +231,22 @@ export function heardOnceThereIsRoom(): boolean {
   return wasRefused && full.read('x') === 1 && late.doubts.length + full.doubts.length === 0
 }
 
+/**
+ * A writer leaves `gaps` gaps at a relay, and never claims. In each range it has overwritten one change, so a new reader gets twice as
+ * many ranges. Returns the relay's lag for that reader, long after both hold the same.
+ */
+export function lagAfterGaps(gaps: number): number {
+  const world = new World()
+  const [relay, reader] = [world.host('relay'), world.host('reader')]
+  const ranges = range(1, gaps).map((i) =>
+    made([1, 'gone~1'], [4 * i, 4 * i + 1, 4 * i + 2], [`before${i}`, 'overwritten', `after${i}`], [[1, 0], [i, 0], [1, 0]])
+  )
+  world.visit(relay, hello('gone'), ...ranges)
+  world.link(relay, reader, fast)
+  world.run(60_000)
+  return Math.max(...[...relay.replica.sessions].map(({ peer }) => peer?.lag ?? 0))
+}
+
 function range(from: number, to: number): number[] {
   return Array.from({ length: to - from + 1 }, (_, i) => from + i)
 }

@@ -26,7 +26,42 @@ function searches({ isDialledBack }: { isDialledBack: boolean }): boolean {
   return a.calls.length > 1 && a.resolvedToTry(['m:balancer']).length > 0
 }
 
+/** Host a has lost b, and its balancer leads only to a itself. Says what a does after so many dials. */
+function alone(dials: number): { keepsGone: boolean; isDialling: boolean } {
+  const a = new Record('a')
+  a.dial.connect(['m:balancer'], 0)
+  const link = a.dialled('m:balancer')
+  a.meet(link, 'b', 0)
+  a.end(link, 1)
+  let answered = a.calls.length
+  for (let now = 60_000; now <= dials * 60_000; now += 60_000) {
+    a.dial.tick(now)
+    if (a.calls.length === answered) return { keepsGone: a.dial.keeps('b'), isDialling: false }
+    answered = a.calls.length
+    a.end(a.dialled('m:balancer'), now, { mirrored: true })
+  }
+  return { keepsGone: a.dial.keeps('b'), isDialling: true }
+}
+
 export const dialMutations: readonly Mutation[] = [
+  {
+    name: 'a gone replica is kept forever when its balancer leads only to this node',
+    story: () => alone(20).keepsGone,
+    patches: [replace('whether a kept host is missing at an address', () => () => false)]
+  },
+  {
+    name: 'a replica is given up when its balancer first leads to this node',
+    story: () => !alone(3).keepsGone,
+    patches: [replace('whether a kept host is missing at an address', (real) =>
+      function(uri) {
+        return real.call(this, uri, 0)
+      })]
+  },
+  {
+    name: 'the address of a balancer is given up with its last replica',
+    story: () => !alone(20).isDialling,
+    patches: [replace('how a missing host loses an address', () => (target, uri) => target.removeAddress(uri))]
+  },
   {
     name: 'an address counts as a balancer only after two hosts have answered there',
     story: () => !searches({ isDialledBack: true }),

@@ -2,6 +2,7 @@
  * Tests that a peer's lag is exact, although it is counted without visiting all authors.
  */
 import test from 'tape'
+import { lagAfterGaps } from '../../sim/stories.js'
 import type { Peer } from '../../../lib/protocol/sync/peer.js'
 import { SeqSet } from '../../../lib/protocol/log/seq-set.js'
 import type { Log } from '../../../lib/protocol/log/log.js'
@@ -65,5 +66,10 @@ test('counting the lag of a peer skips authors that the peer holds completely', 
   })
   a.increment('calls')
   t.deepEqual([peer.lag, counts], [1, 1])
+  t.end()
+})
+
+test('shows no lag when a third writer has left many gaps', (t) => {
+  for (const gaps of [10, 30, 32, 33, 100]) t.equal(lagAfterGaps(gaps), 0, `${gaps} gaps`)
   t.end()
 })
