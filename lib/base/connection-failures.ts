@@ -255,7 +255,7 @@ export const noPacketRight = /* @__PURE__ */ failure('ERR_RIGHT', '{peer} sent a
 export const notAdmitted = /* @__PURE__ */ failure(
   'ERR_RIGHT',
   '{why}.',
-  'The server decides who may connect, with its options origins, admit and clients.'
+  'The server decides who may connect, with its options origins, admit and clients. createNode takes them as transports: { ws: ws({ origins }) }.'
 )
 export const badCertificate = /* @__PURE__ */ failure('ERR_CERTIFICATE', 'the certificate {whose} {why}.', issue)
 export const otherTls = /* @__PURE__ */ failure(
@@ -298,6 +298,11 @@ export const closedAtOnce = /* @__PURE__ */ failure(
   'If the address leads to a proxy, check that the server behind it is running. Otherwise check the scheme: a port that expects TLS does that too.'
 )
 export const brokenConnection = /* @__PURE__ */ loss('ERR_RESET', 'the connection broke ({why}).', reconnect)
+export const messageTooLarge = /* @__PURE__ */ failure(
+  'ERR_RESET',
+  'the WebSocket was closed because a message was too large for the other end.',
+  'Let the server or gateway accept messages of 65,536 bytes (maxPayload in the package ws), or pass its limit to replicate as the option messageBytesMax.'
+)
 export const cutFrame = /* @__PURE__ */ loss(
   'ERR_CUT',
   'the connection ended in the middle of a frame, after {bytes} bytes of it.',

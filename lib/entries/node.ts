@@ -1,6 +1,9 @@
 /**
  * Public API of `pull-gossip/node`: a host that listens, dials and reconnects, and its transports.
  */
+// esbuild prints 70 characters of the first line that it cannot bundle, so this line is for users.
+import 'node:net' // In a page, use 'pull-gossip/browser'.
+
 export { createBus } from '../node/bus.js'
 export type { BusPeer, NodeBus, NodeBusOptions } from '../node/bus.js'
 export type { Channel, ChannelEvents, SendResult } from '../node/packets/channel.js'

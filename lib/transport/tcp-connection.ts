@@ -4,9 +4,12 @@
  */
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
+import { needsNode } from '../base/needs-node.js'
 import type { Abort, SourceCallback } from '../base/pull.js'
 import type { Connection } from './connection.js'
 import { holdSocket } from './socket.js'
+
+needsNode(Duplex)
 
 /** A call of `write` or `end` that waits for the sink's next read. */
 type Write = { end: Abort; bytes?: Uint8Array; done: () => void }

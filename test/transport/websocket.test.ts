@@ -2,13 +2,15 @@
  * Tests WebSockets as connections, over the loopback.
  */
 import { once } from 'node:events'
+import type { AddressInfo } from 'node:net'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
-import { WebSocket } from 'ws'
-import { limits, type Abort } from '../../index.js'
+import { WebSocket, WebSocketServer } from 'ws'
+import { createStore, limits, type Abort } from '../../index.js'
+import { replicate } from '../../lib/entries/stream.js'
 import type { Connection } from '../../lib/transport/connection.js'
 import { pageAddress } from '../../lib/transport/browser-websocket.js'
-import { duplexOf } from '../../lib/transport/websocket.js'
+import { duplexOf, type WebSocketLike } from '../../lib/transport/websocket.js'
 import { checkWs, remedyOf } from '../../lib/transport/ws-package.js'
 import { host, inTime, served } from '../support/chromium.js'
 import { ask, deferred, Manual, readAll } from '../support/loopback.js'
@@ -128,6 +130,35 @@ test('ends with ERR_RESET at both ends when a WebSocket breaks or closes with an
     t.equal(await inTime('upstream was aborted', there.aborted.promise), end, 'upstream gets the same error')
     t.equal(codeOf((await read(left)).end), 'ERR_RESET')
   }
+})
+
+test('blames the server only when the program has not closed the dialling WebSocket itself', async (t) => {
+  for (const isClosedByProgram of [true, false]) {
+    const close = Object.assign(() => void (close.calls += 1), { calls: 0 })
+    const socket = Object.assign(new EventTarget(), { binaryType: '', readyState: 0, bufferedAmount: 0, send() {}, close })
+    const ended = read(duplexOf(socket as WebSocketLike))
+    if (isClosedByProgram) socket.close()
+    t.equal(socket.close.calls, Number(isClosedByProgram), "a test's spy stays readable")
+    // Browsers emit the same events in both cases.
+    socket.dispatchEvent(new Event('error'))
+    socket.dispatchEvent(Object.assign(new Event('close'), { code: 1006, reason: '' }))
+    t.equal(/was not reached/.test(String((await ended).end)), !isClosedByProgram)
+  }
+})
+
+test('names messageBytesMax when the server refuses a message for its size, and syncs with that option', async (t) => {
+  const [store, hub] = [createStore({ host: 'page' }), createStore({ host: 'hub' })]
+  const server = new WebSocketServer({ host, port: 0, maxPayload: 1_000 })
+  t.teardown(() => Promise.all([store.close(), hub.close()]).then(() => server.close()))
+  await once(server.on('connection', (socket) => replicate(hub, socket, { onEnd() {} })), 'listening')
+  const dial = (): WebSocket => new WebSocket(`ws://${host}:${(server.address() as AddressInfo).port}`)
+  store.register('text').write('x'.repeat(5_000))
+  const error = await inTime('the session had ended', new Promise((onEnd) => replicate(store, dial(), { onEnd })))
+  t.equal(codeOf(error), 'ERR_RESET')
+  t.match(String(error), /messageBytesMax/)
+  replicate(store, dial(), { messageBytesMax: 1_000 })
+  await store.settled({ peers: 1 })
+  t.equal(hub.register('text').value, 'x'.repeat(5_000))
 })
 
 test('lets the sink send last data after the source is aborted, and then closes', slow, async (t) => {

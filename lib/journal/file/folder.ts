@@ -26,11 +26,13 @@ import {
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { diskSizeOf } from '../../base/disk-size.js'
+import { needsNode } from '../../base/needs-node.js'
 import { accessOf, createLike, handOverFolder, makeLike, type Access } from './permissions.js'
 import { FileReplaced, type Disk, type DiskFile, type DiskReader } from './disk.js'
 import { retryBusySync } from './busy-retry.js'
 import { birthOf, type Times } from './copy-detection.js'
 
+needsNode(fsync)
 const [dataSync, fullSync] = [promisify(fdatasync), promisify(fsync)]
 
 /**

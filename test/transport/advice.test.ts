@@ -1,0 +1,59 @@
+/**
+ * Tests that the advice for a refused page, and for the wrong import in a page, leads to a working program.
+ */
+import { once } from 'node:events'
+import { fileURLToPath } from 'node:url'
+import { runInNewContext } from 'node:vm'
+import { build, type BuildFailure, type BuildOptions, type Plugin } from 'esbuild'
+import test from 'tape'
+import { WebSocket } from 'ws'
+import { createNode, ws, type NodeOptions } from '../../lib/entries/node.js'
+import { listening, next, nodeOf } from '../support/nodes.js'
+import { slow } from '../support/slow.js'
+
+test('lets a page in when the advice for its refusal is followed', async (t) => {
+  const [origin, listen, advice] = ['http://shop.lan', 'ws://127.0.0.1:0', /transports: \{ ws: ws\(\{/]
+  const strict = nodeOf(t, 'strict', { listen })
+  await listening(strict)
+  const warned = once(process, 'warning')
+  await once(new WebSocket(String(strict.info()), { origin }), 'close')
+  t.match(String(await warned), advice)
+  t.throws(() => createNode({ host: 'hub', origins: origin } as NodeOptions), advice)
+
+  const hub = nodeOf(t, 'hub', { listen, transports: { ws: ws({ origins: origin }) } })
+  await listening(hub)
+  const page = new WebSocket(String(hub.info()), { origin })
+  t.teardown(() => page.terminate())
+  page.once('open', () => page.send('{"v":1,"h":"page","i":"1","x":"none"}\n\n'))
+  await next(hub, 'connect')
+  t.deepEqual(hub.peers().map(({ host }) => host), ['page'])
+})
+
+function pageWith(names: string) {
+  const contents = `import { ${names} } from './lib/entries/node.ts'; globalThis.used = [${names}]`
+  const resolveDir = fileURLToPath(new URL('../..', import.meta.url))
+  return { stdin: { contents, resolveDir }, bundle: true, write: false, logLevel: 'silent' } satisfies BuildOptions
+}
+
+test('names the right import when esbuild refuses to bundle pull-gossip/node into a page', slow, async (t) => {
+  const { errors } = await build(pageWith('createNode')).catch((failure: BuildFailure) => failure)
+  t.ok(errors.some(({ location }) => location?.lineText.includes("'pull-gossip/browser'")))
+})
+
+test("names the right import when a bundler has replaced Node's modules with empty ones, as Vite does", slow, async (t) => {
+  const empty: Plugin = {
+    name: 'empty',
+    setup(bundler) {
+      bundler.onResolve({ filter: /^node:/ }, ({ path }) => ({ path, namespace: 'empty' }))
+      bundler.onLoad({ filter: /^/, namespace: 'empty' }, () => ({ contents: 'module.exports = {}' }))
+    }
+  }
+  for (const names of ['createNode', 'createBus, ws']) {
+    const { outputFiles: [script] } = await build({ ...pageWith(names), plugins: [empty] })
+    t.throws(
+      () => runInNewContext(script?.text ?? '', { TextEncoder, TextDecoder, queueMicrotask }),
+      /'pull-gossip\/browser'/,
+      names
+    )
+  }
+})
