@@ -1,71 +1,86 @@
 /**
- * Decides how long a page waits before it dials its server again.
+ * Decides how long to wait before a lost server is dialled again.
  *
  * 1. The backoff is random, below a bound that doubles with each failure.
- * 2. For a minute after a write or a wait, no pause is longer than `activePauseMs`. So a user who is
- *    at work is soon back, and idle pages do not flood a server that starts.
- * 3. Rule 2 is only for a page that is shown, because other programs write by timers. It is also only
- *    for a server that was not reached, and not if the user has raised the limits of the backoff.
+ * 2. A visible page is *in use* for a minute after a write or a wait. Its dials then begin at most
+ *    2.5 seconds apart. So a user who is at work is soon back, while idle pages and programs that
+ *    write by timers do not flood a server that starts.
+ * 3. Rule 2 is only for a server that may be down, and not if the user has raised a limit of
+ *    the backoff.
  * 4. The extra dials of rule 2 count as no failures. So they neither lengthen the backoff, nor bring
  *    the warning of `warnOfDial` earlier.
  */
-import type { SessionError } from './errors.js'
-import { isLost, isServerMissing } from './failure-warnings.js'
+import { isGossipError, type SessionError } from './errors.js'
+import { isLost } from './failure-warnings.js'
 import type { Limits } from './limits.js'
-import type { Time } from './time.js'
+import { burstNow, type Time } from './time.js'
 
+type BackoffLimits = Pick<Limits, 'backoffMsMin' | 'backoffMsMax'>
 type Scope = { readonly document?: { readonly hidden?: boolean } | undefined }
 
-const activeMs = 60_000
-const activePauseMs = 3_000
+/** The defaults of these limits. They stand here too, because a client loads no other limits. */
+export const usualBackoff: BackoffLimits = { backoffMsMin: 200, backoffMsMax: 30_000 }
+
+const inUseMs = 60_000
+
+/** The time between two dials of rule 2. It counts from the earlier dial's start, because browsers delay repeated dials. */
+const gapMs = 2_000
+const jitterMs = 500
 
 export class DialPause {
   /** The number of failures since the last stable link. */
   failures = 0
-  /** When the backoff ends, and when the pause does. */
-  #backoffEnd = -Infinity
-  #end = -Infinity
-  #activeUntil = -Infinity
-  #canShorten = false
+  /** When the next dial is due by rule 1, and by rule 2. */
+  #backoffAt = 0
+  #earlyAt = Infinity
+  /** When the next dial begins, or the last one began. Infinity before the first failure. */
+  #dialAt = Infinity
+  #inUseUntil = -Infinity
 
   constructor(
     private readonly time: Time,
-    private readonly limits: Pick<Limits, 'backoffMsMin' | 'backoffMsMax'>,
+    private readonly limits: BackoffLimits,
     private readonly random: () => number,
     private readonly scope: Scope = globalThis as Scope
   ) {}
 
   /** Call after a failure. Returns the pause in ms. */
   next(error: SessionError | null): number {
-    const { limits: { backoffMsMin, backoffMsMax } } = this
-    const now = this.time.now()
-    let ms = Math.ceil(this.#backoffEnd - now)
-    if (this.#end === this.#backoffEnd || ms <= 0) {
-      ms = Math.ceil(this.random() * Math.min(backoffMsMax, backoffMsMin * 2 ** this.failures))
+    const { backoffMsMin, backoffMsMax } = this.limits
+    const [now, chance] = [this.time.now(), this.random()]
+    const isRaised = backoffMsMin > usualBackoff.backoffMsMin || backoffMsMax > usualBackoff.backoffMsMax
+    this.#earlyAt = mayBeDown(error) && !isRaised ? Math.min(this.#dialAt, now) + gapMs + chance * jitterMs : Infinity
+    const wasExtra = Math.max(this.#dialAt, now) < this.#backoffAt
+    if (!wasExtra) {
+      this.#backoffAt = now + Math.ceil(chance * Math.min(backoffMsMax, backoffMsMin * 2 ** this.failures))
       this.failures += 1
     }
-    this.#end = this.#backoffEnd = now + ms
-    const isRaised = backoffMsMin > activePauseMs || backoffMsMax > 10 * activePauseMs
-    this.#canShorten = !isRaised && (error === null || isLost(error) || isServerMissing(error))
-    return (now < this.#activeUntil ? this.#shorten(now) : null) ?? ms
+    this.#dialAt = this.#backoffAt
+    return this.#shorten(now) ?? Math.round(this.#dialAt - now)
   }
 
   /** Call at each write or wait. Returns the rest of the pause if that has become shorter, or else null. */
   noteUse(): number | null {
-    const now = this.time.now()
-    this.#activeUntil = now + activeMs
+    if (this.scope.document === undefined) return null
+    const now = burstNow(this.time)
+    this.#inUseUntil = now + inUseMs
     return this.#shorten(now)
   }
 
   reset(): void {
     this.failures = 0
-    this.#end = this.#backoffEnd = -Infinity
+    this.#dialAt = this.#earlyAt = Infinity
   }
 
   #shorten(now: number): number | null {
-    if (!this.#canShorten || this.#end <= now + activePauseMs || this.scope.document?.hidden !== false) return null
-    const ms = Math.ceil((1 + this.random()) * activePauseMs / 2)
-    this.#end = now + ms
-    return ms
+    const at = Math.max(now, this.#earlyAt)
+    if (at >= this.#dialAt || now >= this.#inUseUntil || this.scope.document?.hidden !== false) return null
+    this.#dialAt = at
+    return Math.ceil(at - now)
   }
+}
+
+/** False if the server has answered with a refusal. A function of the user fails too if it asks that server for a token. */
+function mayBeDown(error: SessionError | null): boolean {
+  return !isGossipError(error) || isLost(error) || error.code === 'ERR_OPTION'
 }

@@ -129,11 +129,11 @@ export class RoomsConnection {
     })
     const onClose = (): void => this.stop()
     const stopWaking = network.onWake?.(() => this.redial.hurry())
-    const onWrite = (): void => this.redial.noteUse()
-    rooms.on('close', onClose).writeListeners.add(onWrite)
+    const onUse = (): void => this.redial.noteUse()
+    rooms.on('close', onClose).useListeners.add(onUse)
     this.stopWatching = () => {
       stopWaking?.()
-      rooms.off('close', onClose).writeListeners.delete(onWrite)
+      rooms.off('close', onClose).useListeners.delete(onUse)
     }
     this.redial.begin()
     rooms.streams.expect(this.contact)

@@ -3,10 +3,10 @@
  */
 import { closedError, GossipError, isGossipError, misuse, shown } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
-import { isTransient } from '../protocol/log/transient.js'
 import type { Time } from '../base/time.js'
 import { trace } from '../base/trace.js'
 import { shareWarnings } from '../base/warn.js'
+import { useWatcher } from '../host/core/use.js'
 import type { Report } from './events.js'
 import type { RoomLimits } from './limits.js'
 import type { LoadedStore } from './loaded-store.js'
@@ -31,7 +31,7 @@ export type RoomContext = {
   readonly limits: RoomLimits
   readonly loader: RoomLoader
   readonly report: Report
-  readonly writeListeners: ReadonlySet<() => void>
+  readonly useListeners: ReadonlySet<() => void>
 }
 
 export interface RoomListener {
@@ -227,14 +227,13 @@ export class Room {
   }
 
   #watch(store: LoadedStore): void {
-    const { name, listener, context: { report, writeListeners } } = this
+    const { name, listener, context: { report, useListeners } } = this
     this.store = store
     store.core.attach({
       close: () => listener.closed(this),
-      change: (change) => {
-        if (writeListeners.size === 0 || change.author !== store.core.replica.own || isTransient(change)) return
-        for (const tell of writeListeners) tell()
-      }
+      ...useWatcher(store.core, () => {
+        for (const tell of useListeners) tell()
+      })
     })
     store.onNews(() => this.#noteNews())
     store.core.on('error', (error) => {

@@ -71,8 +71,8 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
   readonly streams: Streams
   /** @internal */
   readonly loader: RoomLoader
-  /** @internal Called at each write of this host to a room, apart from presence. */
-  readonly writeListeners = new Set<() => void>()
+  /** @internal Called whenever the user writes to a room, or waits for its peers. */
+  readonly useListeners = new Set<() => void>()
   /** @internal */
   readonly warnings: Warnings
   private readonly releases = new PendingReleases()
@@ -108,7 +108,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       limits,
       loader: this.loader,
       report: this.report,
-      writeListeners: this.writeListeners
+      useListeners: this.useListeners
     }
     this.cache = new RoomCache(context, (name) => {
       this.streams.changed(name)

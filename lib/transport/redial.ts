@@ -4,7 +4,7 @@
  */
 import { DialPause } from '../base/dial-pause.js'
 import { withoutUserAndQuery } from '../base/redact-address.js'
-import type { GossipError } from '../base/errors.js'
+import type { GossipError, SessionError } from '../base/errors.js'
 import { stalledSync, unansweredDial, ungreetedDial } from '../base/connection-failures.js'
 import type { Limits } from '../base/limits.js'
 import { afterPatience } from '../base/patience.js'
@@ -122,8 +122,7 @@ export class Redial<Link extends DialledLink> {
 
   /** Call at each write or wait of the user. It may bring the next dial forward. */
   noteUse(): void {
-    // With a link, a write need not read the clock.
-    const ms = this.link === null ? this.#backoff.noteUse() : null
+    const ms = this.#backoff.noteUse()
     if (ms !== null && this.#attempt === null) this.#checkAfter(ms)
   }
 
@@ -153,7 +152,9 @@ export class Redial<Link extends DialledLink> {
     const openedAt = time.now()
     const link: Link = this.link = owner.open((error) => {
       const lastedMs = time.now() - openedAt
-      if (lastedMs >= limits.stableMs) this.#backoff.reset()
+      // A user's `dial` may return a socket that is still connecting, and that never connects.
+      const isUnanswered = link.hasAdvanced() === null && (error as SessionError | null)?.code === 'ERR_TIMEOUT'
+      if (lastedMs >= limits.stableMs && !isUnanswered) this.#backoff.reset()
       this.#countProgress(link, lastedMs)
       if (this.link !== link) return
       this.link = null

@@ -181,6 +181,8 @@ export type PageOptions = ClientOptions & {
   skewMs?: number
   /** Whether the browser emits `freeze`, as Chromium does. Default: true. */
   canFreeze?: boolean
+  /** The page's `document.hidden`. */
+  hidden?: boolean
 }
 
 /** A page with one client. */
@@ -200,7 +202,7 @@ export class Page implements User {
   readonly #listeners = new Set<readonly [string, (event: { persisted?: boolean }) => void]>()
 
   constructor(private readonly world: World, readonly options: PageOptions) {
-    const { route: _, storage, user: _user, address: _address, skewMs = 0, canFreeze = true, ...given } = options
+    const { route: _, storage, user: _user, address: _address, skewMs = 0, canFreeze = true, hidden, ...given } = options
     const target: EventSource = {
       addEventListener: (type, listener) => this.#listeners.add([type, listener]),
       removeEventListener: (type, listener) => {
@@ -209,7 +211,7 @@ export class Page implements User {
     }
     const scope: Scope = {
       ...target,
-      document: { ...target, ...canFreeze && { onfreeze: null } },
+      document: { ...target, ...canFreeze && { onfreeze: null }, ...hidden !== undefined && { hidden } },
       ...storage?.scopeOf(this),
       Date: { now: () => world.date() + skewMs },
       Math: { random: world.random },

@@ -19,6 +19,7 @@ import { explained } from '../../base/failure-warnings.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { doubtOf, isCaughtUp } from '../core/coherence.js'
 import type { Core } from '../core/core.js'
+import { noteWait } from '../core/use.js'
 import { failureText } from './last-failure.js'
 import { PeerWaits, type PeerWait } from './peer-waits.js'
 import { absenceOf, lagOf, silenceOf, textOf, type Holdup } from './why-waiting.js'
@@ -47,6 +48,7 @@ export class Readiness {
   /** `checkOpen` throws once the caller's store is closed. */
   async wait(timeoutMs: number | undefined, checkOpen: () => void): Promise<void> {
     const { core, core: { replica: { sessions } } } = this
+    noteWait(core)
     doubtOlderStreams(sessions)
     this.doubtOtherStreams(this.connecting().at(-1))
     await this.#waits.until(new ReadyWait(core, new Set(this.connecting()), checkOpen), timeoutMs)

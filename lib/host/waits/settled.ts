@@ -9,6 +9,7 @@ import { AwaitedWrites } from '../../protocol/sync/holding.js'
 import { ownWrites, type OwnWrites } from '../../protocol/sync/own-writes.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Core } from '../core/core.js'
+import { noteWait } from '../core/use.js'
 import { failureText } from './last-failure.js'
 import { peerCount } from '../core/options.js'
 import { PeerWaits, type PeerWait } from './peer-waits.js'
@@ -66,8 +67,9 @@ export class AckWaiter {
   wait(peers: Peers, timeoutMs: number | undefined): Promise<string[]> {
     const wait = new AckWait(this.core, peers)
     const hosts = this.#waits.until(wait, timeoutMs)
-    // Peers delay their acknowledgements unless they are asked.
     if (this.#waits.has(wait)) {
+      noteWait(this.core)
+      // Peers delay their acknowledgements unless they are asked.
       for (const { sender, sends } of this.core.replica.sessions) if (sends) sender.requestPlainAck()
     }
     return hosts

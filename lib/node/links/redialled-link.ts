@@ -8,8 +8,8 @@
  */
 import type { Core } from '../../host/core/core.js'
 import { sessionOptions, type StreamOptions } from '../../host/core/options.js'
+import { useWatcher } from '../../host/core/use.js'
 import { needsLastDial } from '../../host/waits/graceful-close.js'
-import { isTransient } from '../../protocol/log/transient.js'
 import type { Session } from '../../protocol/sync/session.js'
 import { Redial, type DialledLink, type RedialOwner } from '../../transport/redial.js'
 import { probe } from '../browser/link-probe.js'
@@ -18,7 +18,11 @@ type SessionLink = DialledLink & { readonly session: Session }
 
 export type LinkOwner = Pick<RedialOwner<SessionLink>, 'dial' | 'pipe' | 'wait'> & {
   readonly options?: Omit<StreamOptions, 'id' | 'expected' | 'onEnd'>
+  /** Whether `dial` may return a socket that is still connecting. Its silence then ends it only after `helloMs`. */
+  readonly canBeOpening?: boolean
   onConnect?(host: string): void
+  /** Explains a session that has ended before any frame arrived. With null, `error` stays. */
+  causeOfNoFrame?(stream: object, error: Error | null): Error | null
   /** A session has ended. `host` is undefined unless `onConnect` was called for it. */
   onEnd(stream: object, host: string | undefined, error: Error | null): void
 }
@@ -53,10 +57,7 @@ export class RedialledLink {
       notify: (event, ..._) => {
         if (event === 'connect') this.#onConnect()
       },
-      // Presence renews itself, and says nothing about the user.
-      change: (change) => {
-        if (change.author === core.replica.own && !isTransient(change)) this.redial.noteUse()
-      },
+      ...useWatcher(core, () => this.redial.noteUse()),
       close: () => this.#finish()
     })
   }
@@ -101,13 +102,13 @@ export class RedialledLink {
         // An `id` may be the peer's own name, which the close must still wait for.
         if (peer !== null && peer.host !== id && !this.#isShared(id)) core.gracefulClose?.forget(id)
         owner.onEnd(stream, session.isHidden ? undefined : peer?.host, error)
-        onEnd(error)
+        onEnd((session.counts.framesIn === 0 ? owner.causeOfNoFrame?.(stream, error) : null) ?? error)
       }
     })
     return {
       session,
       stream,
-      isLost: () => session.heartbeat.isLost,
+      isLost: () => session.heartbeat.isLost && (session.peer !== null || owner.canBeOpening !== true),
       hasAdvanced: () => (session.peer === null ? null : session.synced || session.counts.hasCarried),
       probe: () => {
         session.tick(time.now())

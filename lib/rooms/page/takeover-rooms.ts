@@ -85,7 +85,7 @@ type Inner =
   | 'report'
   | 'lend'
   | 'expectCleanups'
-  | 'writeListeners'
+  | 'useListeners'
 
 /** The compiler notices a call of `Rooms` that is missing or different here. `connect` returns its own class. */
 class TakeoverRooms extends Emitter<RoomsEvents> implements Omit<Rooms, Inner | 'connect' | keyof Emitter<RoomsEvents>> {
