@@ -134,6 +134,11 @@ export const failedStage = /* @__PURE__ */ failure(
   'the connection, or a stage that is piped to it, failed: {why}.',
   'If this repeats, use the same codec at both ends. TCP joins and splits messages, so the codec must mark where each ends, as doubleline does.'
 )
+export const failedFunction = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  'the function {name} that was passed to stayConnected has thrown: {why}.',
+  'Correct that function. Meanwhile the dials go on, with backoff.'
+)
 export const noHello = /* @__PURE__ */ failure('ERR_HELLO', 'no hello arrived from {peer} within {ms} ms (helloMs).', runAndPipe)
 export const notHelloFirst = /* @__PURE__ */ failure(
   'ERR_HELLO',
@@ -179,6 +184,11 @@ export const otherCodec = /* @__PURE__ */ failure(
   sameCodec
 )
 export const notJson = /* @__PURE__ */ failure('ERR_FRAME', 'the peer sent a frame of {bytes} bytes that is not JSON.', sameCodec)
+export const undecodedBytes = /* @__PURE__ */ failure(
+  'ERR_FRAME',
+  'the peer sent {bytes} bytes, but your pipeline decoded no frame from them ({why}).',
+  sameCodec
+)
 export const invalidFrame = /* @__PURE__ */ failure('ERR_FRAME', 'the peer broke the protocol: it sent {what}.', sameCodec)
 export const repeatedChanges = /* @__PURE__ */ failure(
   'ERR_REPEAT',
@@ -291,6 +301,11 @@ export const unansweredDial = /* @__PURE__ */ failure(
   'ERR_TIMEOUT',
   'nobody answered at {address} within {ms} ms (dialMs).',
   'Check the address, and that no firewall blocks the port.'
+)
+export const silentServer = /* @__PURE__ */ failure(
+  'ERR_TIMEOUT',
+  'the server sent nothing within {ms} ms (helloMs).',
+  'Check the address and the firewall. Also check that the server is not frozen, and that it pipes a stream to each connection.'
 )
 export const closedAtOnce = /* @__PURE__ */ failure(
   'ERR_RESET',

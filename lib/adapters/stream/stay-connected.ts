@@ -1,20 +1,20 @@
 /**
  * Keeps a store connected to one peer, over a connection and a pipeline that the user provides.
  */
-import { noConnection } from '../../base/connection-failures.js'
-import { GossipError, isGossipError, misuse, shown, type SessionError } from '../../base/errors.js'
+import { isGossipError, misuse, shown, type SessionError } from '../../base/errors.js'
 import { warnOfDial, warnOfFailure } from '../../base/failure-warnings.js'
 import { call, checkOptions, without, type Rules } from '../../base/option-rules.js'
 import { ignore, type Duplex } from '../../base/pull.js'
 import { withoutUserAndQuery } from '../../base/redact-address.js'
+import { watchWakes } from '../../base/wake-from-sleep.js'
+import type { Core } from '../../host/core/core.js'
 import type { Linkable } from '../../host/core/link-in-memory.js'
 import { streamRules, type StreamOptions } from '../../host/core/options.js'
 import { RedialledLink } from '../../node/links/redialled-link.js'
 import type { Frame } from '../../protocol/wire/message.js'
-import { pipeFrames } from '../../protocol/wire/pipe.js'
-import { whyOf, type Connection } from '../../transport/connection.js'
-import { connectionOf, type PacingConnection } from './connection.js'
+import type { PacingConnection } from './connection.js'
 import type { AnyStream } from './detect-stream-type.js'
+import { dialled, OwnPipeline } from './own-pipeline.js'
 import { coreOf } from './replicate-sessions.js'
 
 /** The options of `stayConnected`. The first five are those of `createStream`. */
@@ -45,26 +45,23 @@ export function stayConnected(
   const rules: Rules<StayConnectedOptions> = { ...without(streamRules, 'expected', 'onEnd'), pipe: call, onBackoff: call }
   checkOptions(options, rules, 'stayConnected')
   core.checkOpen('nothing was dialled')
-  const { id = options.host ?? 'the server', pipe, onBackoff, ...streamOptions } = options
-  const warning = { host: core, subject: `${core.host} has no link to ${id}`, hint: 'pass onBackoff to stayConnected' }
-  const connections = new WeakMap<object, Connection>()
-  const link = new RedialledLink(core, String(id), {
+  const { id, pipe, onBackoff, ...streamOptions } = options
+  // The id appears in warnings, and users may pass an address with its token.
+  const label = withoutUserAndQuery(String(id ?? options.host ?? 'the server'))
+  const warning = { host: core, subject: `${core.host} has no link to ${label}`, hint: 'pass onBackoff to stayConnected' }
+  const pipelines = new WeakMap<object, OwnPipeline>()
+  const link = new RedialledLink(core, label, {
     options: streamOptions,
+    canBeOpening: true,
     dial: (_, signal) => dialled(dial, signal),
     pipe: (stream, connection, limits) => {
-      connections.set(stream, connection)
-      if (pipe === undefined) return pipeFrames(stream, connection, limits)
-      const { source } = connection
-      const heard: Connection['source'] = (abort, cb) => source(abort, (end, bytes) => {
-        if (!end) stream.hear?.()
-        cb?.(end, bytes)
-      })
-      const given = Object.assign(connection as PacingConnection, { source: heard })
-      new Promise((resolve) => resolve(pipe(given, stream as Duplex<Frame, unknown>)))
-        .catch((error: unknown) => stream.source(error instanceof Error ? error : new Error(String(error)), ignore))
+      const pipeline = new OwnPipeline(connection, stream, limits)
+      pipelines.set(stream, pipeline)
+      pipeline.start(pipe)
     },
+    causeOfNoFrame: (stream, error) => pipelines.get(stream)?.causeOfNoFrame(error) ?? null,
     // A pipe that has thrown, or that passes no abort on, leaves its connection open, which keeps the process alive.
-    onEnd: (stream) => core.time.after(2 * core.limits.closeMs, () => connections.get(stream)?.destroy(), true),
+    onEnd: (stream) => core.time.after(2 * core.limits.closeMs, () => pipelines.get(stream)?.connection.destroy(), true),
     wait: (wait) => {
       const { error, failures } = wait
       if (onBackoff !== undefined) core.call(() => onBackoff(wait))
@@ -73,33 +70,21 @@ export function stayConnected(
       else warnOfDial(error, failures, warning)
     }
   })
+  const stopWaking = hurryAtWakes(core, link)
   link.begin()
-  return () => link.stop()
-}
-
-/** Calls the user's function, and gives up when `signal` does. A connection that opens later is closed. */
-async function dialled(dial: Parameters<typeof stayConnected>[1], signal: AbortSignal): Promise<Connection> {
-  // From here on, no event of the new socket can come before `connectionOf` has added its listeners.
-  await Promise.resolve()
-  if (signal.aborted) throw signal.reason
-  let opening: Promise<AnyStream>
-  try {
-    opening = Promise.resolve(dial(signal))
-  } catch (cause) {
-    const why = withoutUserAndQuery(cause instanceof Error ? cause.message : shown(cause))
-    throw new GossipError('ERR_OPTION', `the function that dials threw (${why}).`, { cause })
+  return () => {
+    stopWaking()
+    link.stop()
   }
-  return new Promise((resolve, reject) => {
-    signal.addEventListener('abort', () => reject(signal.reason))
-    opening.then((carrier) => {
-      const connection = connectionOf(carrier)
-      if (signal.aborted) connection.destroy()
-      resolve(connection)
-    }, (error: unknown) => reject(isGossipError(error) ? error : withoutToken(error))).catch(reject)
-  })
 }
 
-/** The message of a failed dial may quote its address. */
-function withoutToken(cause: unknown): GossipError {
-  return noConnection({ why: withoutUserAndQuery(whyOf(cause)), cause })
+/** In a browser, dials without a pause when the network is back or the page is shown, as a page's node does. */
+function hurryAtWakes(core: Core, { redial }: RedialledLink): () => void {
+  if (!('addEventListener' in globalThis)) return ignore
+  const stop = watchWakes(globalThis, core.time, () => redial.hurry())
+  const detach = core.attach({ close: stop })
+  return () => {
+    stop()
+    detach()
+  }
 }

@@ -11,6 +11,8 @@ import { replicate, stayConnected, type StayConnectedOptions } from '../../../li
 import type { Connection } from '../../../lib/transport/connection.js'
 import { joined } from '../../../lib/transport/memory-pipe.js'
 import { Clock } from '../../support/clock.js'
+import { heapAfterGc } from '../../support/gc.js'
+import { slow } from '../../support/slow.js'
 import { codeOf } from '../../support/thrown.js'
 import { warningsIn } from '../../support/warnings.js'
 
@@ -137,6 +139,130 @@ test("warns immediately, and dials again, when the user's code fails", async (t)
     await pair.pass(2_000)
     t.deepEqual([pair.dials > 1, pair.warnings.length], [true, 1])
   }
+})
+
+test('names the codec in one warning, however a connection with another codec ends', async (t) => {
+  const pair = new Pair(t)
+  const answers = ['not JSON\n\n', 'no end of a frame', 'cut'].map((text) => Buffer.from(text))
+  stayConnected(pair.client, () => {
+    const [near, far] = joined()
+    const [answer, isCut] = [answers[pair.dials % 3] as Buffer, pair.dials++ % 3 === 2]
+    let isSent = false
+    far.sink((_, cb) => {
+      if (isSent) return isCut && far.destroy()
+      isSent = true
+      cb(null, answer)
+    })
+    return near
+  }, { pipe })
+  await pair.pass(300_000)
+  t.deepEqual([pair.dials > 9, pair.warnings.length], [true, 1])
+  t.match(pair.warnings.join(), /decoded no frame.*same codec/)
+})
+
+test('blames the address, and not before eight dials, when the server sends nothing', async (t) => {
+  for (const pingMs of [5_000, 500]) {
+    const pair = new Pair(t)
+    pair.state = 'frozen'
+    stayConnected(createStore({ host: 'sensor', time: pair.clock, pingMs }), pair.dial, { pipe })
+    await pair.pass(60_000)
+    t.deepEqual(pair.warnings, [])
+    await pair.pass(300_000)
+    t.equal(pair.warnings.length, 1)
+    t.match(pair.warnings.join(), /sent nothing.*Check the address/)
+  }
+})
+
+test('blames the pipeline when pipe never reads the connection', async (t) => {
+  const pair = new Pair(t)
+  pair.connect({ pipe: () => {} })
+  await pair.pass(11_000)
+  t.equal(pair.warnings.length, 1)
+  t.match(pair.warnings.join(), /pipe both directions/)
+})
+
+test('shows no token or password in a warning or a timeout', async (t) => {
+  const address = 'wss://ann:SECRET@example.test/sync?token=SECRET'
+  const fail = (): never => {
+    throw new Error(`cannot open ${address}`)
+  }
+  const mistakes: ((pair: Pair) => unknown)[] = [
+    (pair) => stayConnected(pair.client, fail),
+    (pair) => stayConnected(pair.client, () => Promise.resolve().then(fail)),
+    (pair) => pair.connect({ pipe: fail }),
+    (pair) => stayConnected(pair.client, () => new Promise(() => {}), { id: address })
+  ]
+  for (const begin of mistakes) {
+    const pair = new Pair(t)
+    begin(pair)
+    pair.client.counter('calls').increment()
+    const timeout = pair.client.settled({ timeoutMs: 20_000 }).catch(String)
+    await pair.pass(200_000)
+    await pair.isDone(pair.client.close(), 2_000)
+    for (const text of [...pair.warnings, String(await timeout)]) t.match(text, /^(?!.*SECRET).*example\.test\/sync/)
+    t.equal(pair.warnings.length, 2, 'the failure, and the lost write')
+  }
+})
+
+test('dials without a pause when a browser is online again, but not after a stop or a close', async (t) => {
+  const window = new EventTarget()
+  for (const name of ['addEventListener', 'removeEventListener'] as const) {
+    Reflect.set(globalThis, name, window[name].bind(window))
+    t.teardown(() => Reflect.deleteProperty(globalThis, name))
+  }
+  for (const ending of ['stop', 'close']) {
+    const pair = new Pair(t)
+    pair.state = 'absent'
+    const stop = pair.connect()
+    await pair.pass(300_000)
+    pair.state = 'up'
+    window.dispatchEvent(new Event('online'))
+    t.ok(await pair.isDone(pair.client.ready(), 300))
+    if (ending === 'stop') stop()
+    else void pair.client.close()
+    await pair.pass(5_000)
+    const { dials } = pair
+    window.dispatchEvent(new Event('online'))
+    await pair.pass(5_000)
+    t.equal(pair.dials, dials)
+  }
+})
+
+test('spreads the dials of 1,000 clients, and keeps no memory of repeated outages', slow, async (t) => {
+  const clock = new Clock()
+  const server = createStore({ host: 'server', time: clock })
+  const [open, dialsBySecond] = [new Set<Connection>(), new Map<number, number>()]
+  let isUp = true
+  const dial = (): Connection | Promise<Connection> => {
+    const second = Math.floor(clock.now() / 1_000)
+    dialsBySecond.set(second, (dialsBySecond.get(second) ?? 0) + 1)
+    if (!isUp) return Promise.reject(new Error('refused'))
+    const [near, far] = joined()
+    open.add(far)
+    pipe(far, server.createStream({ onEnd: () => {} }))
+    return near
+  }
+  const clients = Array.from({ length: 1_000 }, (_, i) => createStore({ host: `client-${i}`, time: clock }))
+  for (const client of clients) stayConnected(client, dial, { pipe, onBackoff: () => {} })
+  const pass = async (ms: number): Promise<void> => {
+    for (let passed = 0; passed < ms; passed += 100) await turn().then(() => clock.run(100))
+  }
+  const heaps: number[] = []
+  for (let outage = 0; outage < 4; outage += 1) {
+    await pass(11_000)
+    isUp = false
+    for (const connection of open) connection.destroy()
+    open.clear()
+    await pass(60_000)
+    isUp = true
+    dialsBySecond.clear()
+    await pass(31_000)
+    t.equal(clients.filter(({ coherent }) => coherent).length, 1_000)
+    t.ok(Math.max(...dialsBySecond.values()) < 150, 'no second has a large share of the dials')
+    heaps.push(heapAfterGc())
+  }
+  const [, second = 0, , last = Infinity] = heaps
+  t.ok(last - second < 1_000_000, `the heap grew by ${last - second} bytes`)
 })
 
 test('replaces a frozen connection, and destroys every connection after close', async (t) => {

@@ -1,0 +1,97 @@
+/**
+ * Runs the `dial` and the `pipe` that a user has passed to `stayConnected`, and finds the cause if they fail.
+ */
+import {
+  brokenConnection,
+  failedFunction,
+  noConnection,
+  noHello,
+  rowOf,
+  silentServer,
+  undecodedBytes
+} from '../../base/connection-failures.js'
+import { isGossipError, shown } from '../../base/errors.js'
+import type { Limits } from '../../base/limits.js'
+import { ignore, type Duplex, type Source } from '../../base/pull.js'
+import { withoutUserAndQuery } from '../../base/redact-address.js'
+import type { Frame } from '../../protocol/wire/message.js'
+import { pipeFrames, type FrameStream } from '../../protocol/wire/pipe.js'
+import { whyOf, type Connection } from '../../transport/connection.js'
+import { connectionOf, type PacingConnection } from './connection.js'
+import type { AnyStream } from './detect-stream-type.js'
+
+export type OwnDial = (signal: AbortSignal) => AnyStream | PromiseLike<AnyStream>
+export type OwnPipe = (connection: PacingConnection, stream: Duplex<Frame, unknown>) => unknown
+
+/** Calls `dial`, and gives up when `signal` does. A connection that opens later is closed. */
+export async function dialled(dial: OwnDial, signal: AbortSignal): Promise<Connection> {
+  // From here on, no event of the new socket can come before `connectionOf` has added its listeners.
+  await Promise.resolve()
+  if (signal.aborted) throw signal.reason
+  let opening: Promise<AnyStream>
+  try {
+    opening = Promise.resolve(dial(signal))
+  } catch (cause) {
+    throw failedFunction({ name: 'dial', why: textOf(cause), cause })
+  }
+  return new Promise((resolve, reject) => {
+    const open = (carrier: AnyStream): void => {
+      const connection = connectionOf(carrier)
+      if (signal.aborted) connection.destroy()
+      resolve(connection)
+    }
+    const fail = (cause: unknown): void => reject(isGossipError(cause) ? cause : noConnection({ why: textOf(cause), cause }))
+    signal.addEventListener('abort', () => reject(signal.reason))
+    opening.then(open, fail).catch(reject)
+  })
+}
+
+/** One connection and its stream. It watches the bytes that arrive, because the user's codec hides them. */
+export class OwnPipeline {
+  #isRead = false
+  #bytesIn = 0
+
+  constructor(readonly connection: Connection, private readonly stream: FrameStream, private readonly limits: Limits) {}
+
+  /** Pipes the connection and the stream into each other. If `pipe` fails, the stream ends with that error. */
+  start(pipe: OwnPipe | undefined): void {
+    const { stream, connection, connection: { source } } = this
+    const watched = Object.assign(connection as PacingConnection, { source: this.#watch(source) })
+    if (pipe === undefined) return pipeFrames(stream, watched, this.limits)
+    new Promise((resolve) => resolve(pipe(watched, stream as Duplex<Frame, unknown>))).catch((cause: unknown) => {
+      stream.source(isGossipError(cause) ? cause : failedFunction({ name: 'pipe', why: textOf(cause), cause }), ignore)
+    })
+  }
+
+  /**
+   * Returns the cause for a stream that has ended before its first frame; null if `error` tells it.
+   * With another codec at the far end, chance decides whether a decoder fails, the peer closes, or
+   * the time for the hello ends. All three get one cause, so that they bring one warning.
+   */
+  causeOfNoFrame(error: Error | null): Error | null {
+    const row = rowOf(error)
+    if (this.#bytesIn === 0) return row === noHello && this.#isRead ? silentServer({ ms: this.limits.helloMs }) : null
+    if (isGossipError(error) && row !== noHello && row !== brokenConnection) return null
+    const why = row === noHello ? 'the decoder waited for more' : error === null || row ? 'the connection ended' : textOf(error)
+    return undecodedBytes({ bytes: this.#bytesIn, why, cause: error })
+  }
+
+  #watch(read: Source<Uint8Array>): Source<Uint8Array> {
+    return (abort, cb) => {
+      this.#isRead ||= !abort
+      read(abort, (end, bytes) => {
+        if (!end) {
+          this.#bytesIn += bytes?.length ?? 0
+          this.stream.hear?.()
+        }
+        // Some modules abort without a callback.
+        cb?.(end, bytes)
+      })
+    }
+  }
+}
+
+/** An error of the user's code may quote an address with its token. */
+function textOf(cause: unknown): string {
+  return withoutUserAndQuery(cause instanceof Object ? whyOf(cause) : shown(cause)).replace(/\.$/, '')
+}
