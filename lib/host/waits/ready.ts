@@ -164,9 +164,13 @@ export class ReadyWait implements PeerWait<true> {
     return this.#hasMetPeer && this.connecting.size + this.#streams.size + this.#hosts.size === 0 && this.core.isInSync
   }
 
-  /** A session that is under way has timeouts of its own. */
+  /** A session that is under way has timeouts of its own, and a connection that redials has its own warnings. */
   isStuck(): boolean {
-    const { sessions } = this.core.replica
+    const { coherence, subscribers, replica: { sessions } } = this.core
+    const isRedialled = (host: string): boolean =>
+      sessions.with(host).every(({ heartbeat }) => heartbeat.silent) && subscribers.some((one) => one.isRedialling?.(host))
+    const behind = coherence.behind()
+    if (behind.length > 0 && behind.every(isRedialled)) return false
     const isBusy = [...sessions].some((one) => doubtOf(one) === 'unclaimed' && !one.isJournaledOnly)
     return !isBusy || this.core.doubts().some(({ why }) => why === 'disconnected')
   }

@@ -58,6 +58,7 @@ export class RedialledLink {
         if (event === 'connect') this.#onConnect()
       },
       ...useWatcher(core, () => this.redial.noteUse()),
+      isRedialling: (host) => host === this.#whom,
       close: () => this.#finish()
     })
   }

@@ -94,10 +94,13 @@ test('ready and settled wait across redials, also for a server that returns unde
   t.deepEqual([await settled, callsOf(pair.server), pair.client.coherent], [['successor'], 1, true])
 })
 
-test('backs off, and warns once after eight dials, when no server answers', async (t) => {
+test('backs off, and warns once after eight dials, when no server answers its waits', async (t) => {
   const pair = new Pair(t)
   pair.state = 'absent'
   pair.connect()
+  void pair.client.ready()
+  pair.client.counter('calls').increment()
+  void pair.client.settled()
   await pair.pass(100)
   t.deepEqual(pair.warnings, [])
   await pair.pass(600_000)
@@ -117,6 +120,7 @@ test('calls onBackoff instead of warning, and goes on when it throws', async (t)
       throw new Error('listener')
     }
   })
+  void pair.client.ready()
   await pair.pass(120_000)
   t.deepEqual([[...new Set(codes)], codes.length, thrown.length, pair.warnings], [['ERR_RESET'], pair.dials, pair.dials, []])
 })
