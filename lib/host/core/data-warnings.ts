@@ -51,8 +51,8 @@ export function warnOfObstacle(core: Core, { host, obstacle }: PeerView): void {
 
 export function warnOfJournal(core: Core, error: Error): void {
   const { message } = error
-  // The errors of this package name their own remedy.
-  const remedy = isGossipError(error) ? '' : ' Free or repair the disk. The journal is tried again automatically.'
+  // Other codes, such as `ERR_LOCKED`, name their own remedy.
+  const remedy = isGossipError(error) && error.code !== 'ERR_DISK' ? '' : ' Free or repair the disk, and writes will resume.'
   const text = `${shown(core.host)} takes no writes while its journal cannot be written: ${message.replace(/\.$/, '')}.${remedy}`
   warnOnce(core, 'unwritable', text, hintAt('unwritable'))
 }

@@ -146,7 +146,7 @@ warnsUnlessHeard('history fills a store', /cellsMax/, (ear) => {
   clock.run(100)
 })
 
-warnsUnlessHeard('the journal cannot be written', /journal cannot be written.*disk/, (ear) => {
+warnsUnlessHeard('the journal cannot be written', /journal cannot be written.*Free or repair/, (ear) => {
   const [clock, shelf] = [new Clock(), new Shelf(new Chance(1))]
   const store = storeAt(clock, 'a', { journal: shelf.open(clock) })
   ear.on(store, 'unwritable')
