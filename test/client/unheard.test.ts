@@ -112,9 +112,9 @@ staysQuiet('the server restarts with its journal while a write is on its way', a
 staysQuiet('one request for a token fails', async (ear) => {
   const world = new World()
   world.server('hub')
-  let calls = 0
+  const failures = [new Error('no token')]
   const { client } = world.page({
-    connect: () => ((calls += 1) === 1 ? Promise.reject(new Error('no token')) : 'wss://site.test/')
+    connect: () => (failures.length > 0 ? Promise.reject(failures.pop()) : 'wss://site.test/')
   })
   ear.on(client, 'backoff')
   client.counter('n').subscribe(ignore)

@@ -174,7 +174,11 @@ function runExamples(project: Project, version: Version): void {
     const rest = err.replaceAll(/^.*PullGossipWarning: .*ERR_KEY.*"stranger".*\n(\(Use .*\n)?/gm, '')
     // One example, in two wordings, explains a write that "beta" lacks, and then closes the only copy. That now brings a warning too.
     const loss = /^.*PullGossipWarning: "alpha" has closed before peer "beta".*\n(\(Use .*\n)?/m
-    t.equal(version === '0.3.0' || version === '0.10.0' ? rest.replace(loss, '') : rest, '')
+    // Two examples show a refusal, and listen for it at only one end. The other end now warns.
+    const refusals =
+      /^.*PullGossipWarning: (peer "alpha" refuses changes of "guest"|"beta" refuses changes of peer "alpha").*\n(\(Use .*\n)?/gm
+    const intended = version === '0.1.0' ? refusals : version === '0.3.0' || version === '0.10.0' ? loss : ''
+    t.equal(rest.replace(intended, ''), '')
     pages.forEach(({ page, codes }, i) => {
       const promised = [...codes.join('').matchAll(/\/\/ prints: (.*)$/gm)].map(([, line = '']) => withoutWording(line))
       t.deepEqual(
