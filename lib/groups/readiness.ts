@@ -18,6 +18,7 @@ export async function untilReady(tab: Tab, id: string, timeoutMs: number): Promi
   let mark: Mark | null = null
   // Rooms tell of a write only after its turn.
   await Promise.all([turnOf(time), catalog.refresh()])
+  tab.active?.pub.dialler?.noteUse()
   /** Takes a new mark for each stream and room. Returns whether the wait is over. */
   const review = (active: ActiveTab): boolean => {
     const group = groupIn(catalog.value, id)

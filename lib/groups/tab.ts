@@ -134,6 +134,7 @@ export class Tab {
     request: (connection: PubConnection, active: ActiveTab) => Promise<Result>,
     deadline: Deadline
   ): Promise<Result> {
+    this.active?.pub.dialler?.noteUse()
     const shared = { ...deadline, startedAt: this.context.time.now() }
     for (;;) {
       const { active, connection } = await this.demand(

@@ -156,7 +156,7 @@ export class RoomsConnection {
       throw new GossipError('ERR_TIMEOUT', cause === null ? problem : `${problem} The reason: ${reasonIn(cause)}`, { cause })
     }
     this.reviewSoon()
-    this.redial.noteUse()
+    this.noteUse()
     const isReached = this.syncTest()
     const timed = timeoutMs === undefined ? 0 : 1
     this.timedWaits += timed
@@ -175,6 +175,11 @@ export class RoomsConnection {
   /** @internal Why the sync does not advance, although the peer can be reached; null unless it is stalled. */
   get stall(): GossipError | null {
     return this.redial.stall
+  }
+
+  /** @internal Call when the user begins to wait for the peer. */
+  noteUse(): void {
+    this.redial.noteUse()
   }
 
   /** @internal Calls `listener` with each new stream, before it is piped. */

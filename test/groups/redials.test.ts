@@ -1,0 +1,36 @@
+/**
+ * Tests how often a visible page with private groups dials a pub that is down.
+ */
+import test from 'tape'
+import { ignore } from '../../lib/base/pull.js'
+import type { SimTab } from './world/profile.js'
+import { play } from './world/world.js'
+
+const uses: Record<string, (tab: SimTab, id: string) => Promise<unknown>> = {
+  'writes to a group': (tab, id) => tab.add(id, 'milk'),
+  'waits for a group': (tab, id) => tab.groups.ready(id),
+  'ends a group': (tab, id) => tab.groups.end(id)
+}
+
+for (const [use, act] of Object.entries(uses)) {
+  test(`dials rarely while the page is idle, and every 2.5 seconds when it ${use}`, (t) => play(async (world) => {
+    Reflect.set(globalThis, 'document', { hidden: false })
+    t.teardown(() => Reflect.deleteProperty(globalThis, 'document'))
+    let dials = 0
+    const profile = await world.person('ann')
+    const tab = await profile.tab({ connect: () => (dials += 1, 'pub') })
+    tab.groups.status.subscribe(ignore)
+    const id = await tab.groups.create()
+    await tab.groups.ready(id)
+    await tab.groups.open(id)
+    profile.setOnline(false)
+    await world.sleep(100_000)
+    dials = 0
+    await world.sleep(600_000)
+    t.ok(dials < 70, `${dials} dials in ten idle minutes`)
+    dials = 0
+    void act(tab, id).catch(ignore)
+    await world.sleep(50_000)
+    t.ok(dials >= 19, `${dials} dials in 50 seconds`)
+  }))
+}
