@@ -174,9 +174,9 @@ function runExamples(project: Project, version: Version): void {
     const rest = err.replaceAll(/^.*PullGossipWarning: .*ERR_KEY.*"stranger".*\n(\(Use .*\n)?/gm, '')
     // One example, in two wordings, explains a write that "beta" lacks, and then closes the only copy. That now brings a warning too.
     const loss = /^.*PullGossipWarning: "alpha" has closed before peer "beta".*\n(\(Use .*\n)?/m
-    // Two examples show a refusal, and listen for it at only one end. The other end now warns.
+    // Two examples cause a refusal on purpose. An end without a listener now warns of it.
     const refusals =
-      /^.*PullGossipWarning: (peer "alpha" refuses changes of "guest"|"beta" refuses changes of peer "alpha").*\n(\(Use .*\n)?/gm
+      /^.*PullGossipWarning: (peer "alpha" refuses changes of "guest"|(peer )?"beta" refuses .* lack of space).*\n(\(Use .*\n)?/gm
     const intended = version === '0.1.0' ? refusals : version === '0.3.0' || version === '0.10.0' ? loss : ''
     t.equal(rest.replace(intended, ''), '')
     pages.forEach(({ page, codes }, i) => {
