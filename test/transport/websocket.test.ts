@@ -136,7 +136,7 @@ test('blames the server only when the program has not closed the dialling WebSoc
   for (const isClosedByProgram of [true, false]) {
     const close = Object.assign(() => void (close.calls += 1), { calls: 0 })
     const socket = Object.assign(new EventTarget(), { binaryType: '', readyState: 0, bufferedAmount: 0, send() {}, close })
-    const ended = read(duplexOf(socket as WebSocketLike))
+    const ended = read(duplexOf(socket as unknown as WebSocketLike))
     if (isClosedByProgram) socket.close()
     t.equal(socket.close.calls, Number(isClosedByProgram), "a test's spy stays readable")
     // Browsers emit the same events in both cases.
