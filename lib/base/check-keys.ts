@@ -23,7 +23,8 @@ export function checkKeys(given: unknown, known: readonly string[], callee: stri
   for (const key of Object.keys(given)) {
     if (known.includes(key)) continue
     const owner = ownersOfOptions.find(([keys]) => keys.includes(key))?.[1]
-    const hint = owner === undefined ? didYouMean(key, known) : ` (that is an option of ${owner})`
+    // A similar option of this call comes first: `startPub` has `origin`, and no use for `ws`.
+    const hint = didYouMean(key, known) || (owner === undefined ? '' : ` (that is an option of ${owner})`)
     throw misuse(`${callee} has no option ${shown(key)}${hint}; it has ${known.join(', ')}`)
   }
 }

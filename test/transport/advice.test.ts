@@ -7,7 +7,8 @@ import { runInNewContext } from 'node:vm'
 import { build, type BuildFailure, type BuildOptions, type Plugin } from 'esbuild'
 import test from 'tape'
 import { WebSocket } from 'ws'
-import { createNode, ws, type NodeOptions } from '../../lib/entries/node.js'
+import { startPub, type ClubPubOptions } from '../../lib/entries/club-server.js'
+import { createNode, ws } from '../../lib/entries/node.js'
 import { listening, next, nodeOf } from '../support/nodes.js'
 import { slow } from '../support/slow.js'
 
@@ -18,7 +19,7 @@ test('lets a page in when the advice for its refusal is followed', async (t) => 
   const warned = once(process, 'warning')
   await once(new WebSocket(String(strict.info()), { origin }), 'close')
   t.match(String(await warned), advice)
-  t.throws(() => createNode({ host: 'hub', origins: origin } as NodeOptions), advice)
+  for (const key of ['origins', 'admit', 'clients']) t.throws(() => createNode({ host: 'hub', [key]: origin }), advice, key)
 
   const hub = nodeOf(t, 'hub', { listen, transports: { ws: ws({ origins: origin }) } })
   await listening(hub)
@@ -27,6 +28,11 @@ test('lets a page in when the advice for its refusal is followed', async (t) => 
   page.once('open', () => page.send('{"v":1,"h":"page","i":"1","x":"none"}\n\n'))
   await next(hub, 'connect')
   t.deepEqual(hub.peers().map(({ host }) => host), ['page'])
+})
+
+test("names the option origin when a club's pub is given origins", async (t) => {
+  const start = async (): Promise<unknown> => startPub({ net: 'club', origins: [] } as unknown as ClubPubOptions)
+  t.match(await start().then(String, String), /did you mean "origin"/)
 })
 
 function pageWith(names: string) {

@@ -75,7 +75,7 @@ function invalidValue({ chance }: AdversaryContext): unknown {
     [[]],
     [null],
     { length: 3 },
-    parseJson('{"__proto__":{"a":1}}') as unknown,
+    parseJson('{"__proto__":{"a":1}}'),
     { toJSON: 1 },
     deep(chance.pick([10, 63, 64, 65, 2_000])),
     'x'.repeat(20_000)
