@@ -87,6 +87,14 @@ test('has the newest rows in a window at its first read, and the older ones when
   t.deepEqual(heard, ['2099', '2099 1099 99'])
 })
 
+test('finds an old row when it gets the key after a search has paused at a full window', async (t) => {
+  const { store, schema, posts, answer } = start()
+  const thread = posts.where('parent', 'p500')
+  await answer(thread.newest(1).ready())
+  store.register(`post/${'3'.padStart(29, '0')}1`).write({ title: 3, parent: 'p500' })
+  t.deepEqual([titles(thread), schema.reads < longRows / 2], ['3 500 1500', true])
+})
+
 for (const first of ['a ready', 'a count', 'a whole value'] as const) {
   test(`has all rows in each window and count of a field after ${first} of one view`, async (t) => {
     const { clock, posts, answer } = start()

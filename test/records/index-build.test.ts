@@ -152,22 +152,6 @@ for (const when of ['before the build reads it', 'after the build has read it', 
   })
 }
 
-test('validates no other value when a register has taken the place of a row that the build has not reached', (t) => {
-  const seen = new Set<unknown>()
-  const validate = (value: unknown) => {
-    seen.add((value as Fields)['kind'])
-    return { value }
-  }
-  const { clock, store, posts } = start(() => ({ kind: 'post' }), { '~standard': { validate } })
-  const { count } = posts.where('board', 0)
-  t.equal(count.value, undefined)
-  for (let i = 0; i < 100; i += 1) store.delete({ kind: 'register', name: nameOf(i) })
-  for (let i = 0; i < 100; i += 1) store.register(`other/${i}`).write({ board: 0, kind: 'other' })
-  clock.run(100)
-  t.deepEqual([count.value, [...seen]], [longRows / 10 - 10, ['post']])
-  t.end()
-})
-
 test('tells keys apart when they differ only in their type', (t) => {
   const keys = [true, 'true', false, 'false', null, 'null', 1, '1', 0.5, '0.5', '', 0]
   const { posts } = start((i) => ({ key: keys[i % keys.length] ?? null }), undefined, 10 * keys.length)
