@@ -76,12 +76,14 @@ export class HashColumn {
 
 /** The sort keys of a chunk's entries with a hash, in ascending order; null if there is none. */
 function keysIn({ keys, hashes }: Chunk, hash: number): string[] | null {
-  // `indexOf` scans faster than a loop, but a call for each entry would be slow if most have the hash.
-  const first = hashes.indexOf(hash)
-  if (first < 0) return null
+  let at = hashes.indexOf(hash)
+  if (at < 0) return null
   const found: string[] = []
-  for (let at = hashes.length - 1; at >= first; at -= 1) if (hashes[at] === hash) found.push(keys[at] as string)
-  return found
+  // `indexOf` skips other hashes faster than a loop, but a call for each of many equal neighbours is slow.
+  for (; at >= 0; at = hashes.indexOf(hash, at)) {
+    for (; at < hashes.length && hashes[at] === hash; at += 1) found.push(keys[at] as string)
+  }
+  return found.reverse()
 }
 
 function partOf({ keys, hashes }: Chunk, from: number, to: number): Chunk {
