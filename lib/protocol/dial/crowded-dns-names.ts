@@ -12,6 +12,9 @@ import type { ResolvedAddresses } from './resolved-addresses.js'
 import type { Target } from './target.js'
 import type { Targets } from './targets.js'
 
+/** A member that DNS does not list is dialled this often at each of its own addresses. */
+const unlistedRoundsMax = 2
+
 export class CrowdedDnsNames {
   readonly #names = new Set<string>()
 
@@ -28,6 +31,11 @@ export class CrowdedDnsNames {
 
   isThere(host: string | null): boolean {
     return this.dial.members?.there().some((member) => member.host === host) === true
+  }
+
+  /** Whether a member that DNS does not list should still be dialled at its own addresses. */
+  mayBeListedLate({ host, addresses, uris, backoff }: Target): boolean {
+    return this.isThere(host) && addresses.length > uris.size && backoff.failures < unlistedRoundsMax * addresses.length
   }
 
   /** Whether the last dial of a target resolved to more than `linkedAddressesMax` addresses. */

@@ -45,9 +45,6 @@ const rechecksMax = 3
  */
 const ownRechecksMax = 8
 
-/** A member that DNS does not list is dialled this often at each of its own addresses. */
-const unlistedRoundsMax = 2
-
 /** `dialSoon` leaves at least this time between two dials of one target. */
 const soonIntervalMs = 1_000
 
@@ -209,7 +206,7 @@ export class DialScheduler {
       target.schedule(now + this.dial.limits.backoffMsMax)
       return
     }
-    if (!this.crowded.isCrowded(uri) || !this.#mayBeListedLate(target)) target.removeAddress(uri)
+    if (!this.crowded.isCrowded(uri) || !this.crowded.mayBeListedLate(target)) target.removeAddress(uri)
     this.#retryOrRemove(target, now)
   }
 
@@ -328,7 +325,7 @@ export class DialScheduler {
   /** Starts the dials that are due, up to `dialsMax` at a time. */
   dialDue(now: number): void {
     const { dialsMax, dialMs } = this.dial.limits
-    this.#evictLeft()
+    for (const target of this.targets.leftInExcess()) this.#remove(target)
     if (this.#attempts.size >= dialsMax) return
     const due = [...this.targets.all].filter((target) => this.#isDue(target, now) && this.#needsDial(target))
     // The most overdue target goes first. Otherwise dead addresses could fill `dialsMax` forever.
@@ -358,11 +355,6 @@ export class DialScheduler {
     if (seeker.backoff.failures >= ownRechecksMax && this.#resolved.owner(seeker.name) !== undefined) this.#remove(seeker)
   }
 
-  /** Whether a member that DNS does not list should still be dialled at its own addresses. */
-  #mayBeListedLate({ host, addresses, uris, backoff }: Target): boolean {
-    return this.crowded.isThere(host) && addresses.length > uris.size && backoff.failures < unlistedRoundsMax * addresses.length
-  }
-
   /** Lets the seekers check soon whether their names have become crowded. */
   #resolveSoon(now: number): void {
     for (const target of this.targets.all) {
@@ -376,16 +368,6 @@ export class DialScheduler {
     if (!this.crowded.hasManyAddresses(target)) return wasSeeker ? 0 : seekMs
     // A member list comes only after a sync, which may take long. So each host found adds a wait.
     return Math.min(seekMs * this.targets.keptCount, this.dial.limits.backoffMsMax)
-  }
-
-  /**
-   * Removes the oldest targets whose hosts closed with `leave`, while there are more than
-   * `outboundMax` targets.
-   */
-  #evictLeft(): void {
-    const left = [...this.targets.all].filter(({ hasLeft }) => hasLeft)
-    const excess = this.targets.keptCount + left.length - this.dial.limits.outboundMax
-    for (const target of left.slice(0, Math.max(0, excess))) this.#remove(target)
   }
 
   /** Ends an attempt. Returns false if it had already ended. */

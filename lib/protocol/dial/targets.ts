@@ -21,6 +21,12 @@ export class Targets {
     return [...this.all].filter(({ isSeeker, hasLeft }) => !isSeeker && !hasLeft).length
   }
 
+  /** The oldest targets whose hosts closed with `leave`, while there are more than `outboundMax` targets. */
+  leftInExcess(): Target[] {
+    const left = [...this.all].filter(({ hasLeft }) => hasLeft)
+    return left.slice(0, Math.max(0, this.keptCount + left.length - this.dial.limits.outboundMax))
+  }
+
   keptHosts(): string[] {
     return [...this.#byHost].filter(([, { hasLeft }]) => !hasLeft).map(([host]) => host)
   }
