@@ -43,7 +43,7 @@ export type RedialOwner<Link> = {
   /** Joins a link and its connection. Default: `pipeFrames`. */
   readonly pipe?: (stream: FrameStream, connection: Connection, limits: Limits) => void
   /** Creates the link for a new connection. If it throws, the dial counts as failed. */
-  open(onEnd: (error: Error | null) => void): Link
+  open(onEnd: (error: SessionError | null) => void): Link
   /** Called before each backoff. It must not throw. */
   wait(wait: { waitMs: number; failures: number; error: Error | null }): void
 }
@@ -153,7 +153,7 @@ export class Redial<Link extends DialledLink> {
     const link: Link = this.link = owner.open((error) => {
       const lastedMs = time.now() - openedAt
       // A user's `dial` may return a socket that is still connecting, and that never connects.
-      const isUnanswered = link.hasAdvanced() === null && (error as SessionError | null)?.code === 'ERR_TIMEOUT'
+      const isUnanswered = link.hasAdvanced() === null && error?.code === 'ERR_TIMEOUT'
       if (lastedMs >= limits.stableMs && !isUnanswered) this.#backoff.reset()
       this.#countProgress(link, lastedMs)
       if (this.link !== link) return

@@ -144,7 +144,7 @@ export class HostClient {
       response.setTimeout(patienceMs, silent)
       try {
         for await (const { event, data, id: next } of eventsOf(response)) {
-          if (event !== undefined && data !== undefined) yield { event, data: parseJson(data) as unknown }
+          if (event !== undefined && data !== undefined) yield { event, data: parseJson(data) }
           id = next ?? id
         }
       } catch (error) {

@@ -87,7 +87,7 @@ const sorts = {
     const rooms = await createRooms({ host: 'page', journal: journalsInLevel(new MemoryLevel()), time, random, limits })
     const [store] = await Promise.all([rooms.open('room'), site.run(100)])
     rooms.connect('sim://hub', { transports: { sim: { connect: site.dial, listen: () => Promise.reject(new Error('unused')) } } })
-    return pageOf(store as Store)
+    return pageOf(store)
   }
 }
 

@@ -23,6 +23,7 @@ const warningsPerMinuteMax = 10
 export abstract class Messenger extends Emitter<NodeEvents> {
   /** @internal */
   protected override readonly eventNames = nodeEvents
+  /** This node's host name. */
   abstract readonly host: string
   /** @internal */
   abstract readonly core: Core
