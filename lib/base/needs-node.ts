@@ -9,5 +9,5 @@ import { misuse } from './errors.js'
 /** Call it before a file uses one of Node's exports while it loads. Throws `ERR_OPTION` if that is missing. */
 export function needsNode(builtin: unknown): void {
   if (builtin !== undefined) return
-  throw misuse("this entry needs Node.js. In a page, import createNode from 'pull-gossip/browser', not from 'pull-gossip/node'")
+  throw misuse("this entry needs Node.js. In a page, use createNode of 'pull-gossip/browser', and not that of 'pull-gossip/node'")
 }
