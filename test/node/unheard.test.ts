@@ -64,6 +64,18 @@ staysQuiet('a node keeps a host that is away, and closes only when that host is 
   assert.deepEqual(packets, ['job'])
 })
 
+staysQuiet('a hub has a packet for a visitor that leaves', async () => {
+  const { world, a, b } = await pair()
+  const push = (): void => {
+    a.node.send('b', 'news')
+    world.clock.after(1, push)
+  }
+  push()
+  await world.run(20)
+  void b.node.close()
+  await world.run(200)
+})
+
 staysQuiet('a link breaks after a packet was sent, so that it may have arrived', async () => {
   const { world, a, b } = await pair()
   b.node.send('a', 'job')

@@ -116,12 +116,15 @@ export class Links {
 
   /**
    * Reports the `unconfirmed` packets as lost. If the host has no link and will not be dialled
-   * again, also reports its unsent packets.
+   * again, also reports its unsent packets. Those need no warning if the host `hasLeft`, because it
+   * was only a visitor then, and visitors may leave at any time.
    */
-  reportLost(host: string, unconfirmed: readonly PendingPacket[] = []): void {
+  reportLost(host: string, unconfirmed: readonly PendingPacket[] = [], hasLeft = true): void {
     for (const pending of unconfirmed) this.node.reportLost(host, pending, true)
     if (this.node.packets.outbox(host) === null) return
-    if (!this.dial.keeps(host) && this.dial.link(host) === null && !this.open.hasHost(host)) this.node.dropUnsent(host)
+    if (!this.dial.keeps(host) && this.dial.link(host) === null && !this.open.hasHost(host)) {
+      this.node.dropUnsent(host, hasLeft && !this.#isClosed)
+    }
   }
 
   /**
@@ -186,7 +189,7 @@ export class Links {
       case 'drain':
         return node.emit('drain', action.host)
       case 'reportLost':
-        return this.reportLost(action.host)
+        return this.reportLost(action.host, [], false)
     }
   }
 

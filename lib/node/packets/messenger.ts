@@ -124,11 +124,15 @@ export abstract class Messenger extends Emitter<NodeEvents> {
     else this.channels.get(channel)?.emit('message', host, packet)
   }
 
-  /** @internal Reports a packet as lost. If it was sent, it may have arrived nevertheless. */
-  reportLost(host: string, pending: PendingPacket, wasSent: boolean): void {
+  /**
+   * @internal Reports a packet as lost. If it was sent, it may have arrived nevertheless. `isRoutine`
+   * says that the loss needs no warning.
+   */
+  reportLost(host: string, pending: PendingPacket, wasSent: boolean, isRoutine = false): void {
     const { packet, frame: { ch: channel } } = pending
-    if (channel !== undefined) this.channels.get(channel)?.emit('lost', host, packet, wasSent)
-    else if (!this.questions.handleLost(host, pending)) this.emit('lost', host, packet, wasSent)
+    if (channel === undefined && this.questions.handleLost(host, pending)) return
+    const sender: Pick<Channel, 'emit' | 'hasListeners'> | undefined = channel === undefined ? this : this.channels.get(channel)
+    if (!isRoutine || sender?.hasListeners('lost') === true) sender?.emit('lost', host, packet, wasSent)
   }
 
   /** @internal Emits an error that must not end the process. Without a listener, warns instead. */
@@ -139,8 +143,8 @@ export abstract class Messenger extends Emitter<NodeEvents> {
   }
 
   /** @internal Removes a host's queue, and reports its packets as lost. */
-  dropUnsent(host: string): void {
-    for (const pending of this.packets.drop(host)) this.reportLost(host, pending, false)
+  dropUnsent(host: string, isRoutine = false): void {
+    for (const pending of this.packets.drop(host)) this.reportLost(host, pending, false, isRoutine)
   }
 
   private offer(host: string, pending: PendingPacket): SendResult {
