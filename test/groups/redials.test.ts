@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { ignore } from '../../lib/base/pull.js'
+import { presence } from '../../lib/entries/records.js'
 import type { SimTab } from './world/profile.js'
 import { play } from './world/world.js'
 
@@ -22,12 +23,12 @@ for (const [use, act] of Object.entries(uses)) {
     tab.groups.status.subscribe(ignore)
     const id = await tab.groups.create()
     await tab.groups.ready(id)
-    await tab.groups.open(id)
+    presence(await tab.groups.open(id), 'here/').here('ann')
     profile.setOnline(false)
-    await world.sleep(100_000)
+    await world.sleep(61_000)
     dials = 0
     await world.sleep(600_000)
-    t.ok(dials < 70, `${dials} dials in ten idle minutes`)
+    t.ok(dials < 58, `${dials} dials in ten idle minutes`)
     dials = 0
     void act(tab, id).catch(ignore)
     await world.sleep(50_000)

@@ -2,6 +2,7 @@
  * Tells a host's redialling connections that the user is at work: has written, or waits for a peer.
  */
 import { isTransient } from '../../protocol/log/transient.js'
+import { anchorKind } from '../../protocol/replica/name-visibility.js'
 import type { Core } from './core.js'
 import type { CoreSubscriber } from './subscriber.js'
 
@@ -9,8 +10,8 @@ import type { CoreSubscriber } from './subscriber.js'
 export function useWatcher(core: Core, onUse: () => void): Pick<CoreSubscriber, 'change' | 'wait'> {
   return {
     change: (change) => {
-      // Presence renews itself, and says nothing about the user.
-      if (change.author === core.replica.own && !isTransient(change)) onUse()
+      // Presence renews itself, and a private group adds anchors. Neither says anything about the user.
+      if (change.author === core.replica.own && !isTransient(change) && change.name.kind !== anchorKind) onUse()
     },
     wait: onUse
   }
