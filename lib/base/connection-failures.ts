@@ -139,6 +139,11 @@ export const failedFunction = /* @__PURE__ */ failure(
   'the function {name} that was passed to stayConnected has thrown: {why}.',
   'Correct that function. Meanwhile the dials go on, with backoff.'
 )
+export const reusedCarrier = /* @__PURE__ */ failure(
+  'ERR_OPTION',
+  'the function dial that was passed to stayConnected has returned a connection that was used before.',
+  'Open the connection inside that function, as in () => connect(port, host).'
+)
 export const noHello = /* @__PURE__ */ failure('ERR_HELLO', 'no hello arrived from {peer} within {ms} ms (helloMs).', runAndPipe)
 export const notHelloFirst = /* @__PURE__ */ failure(
   'ERR_HELLO',
@@ -273,6 +278,11 @@ export const otherTls = /* @__PURE__ */ failure(
   'the peer speaks no TLS that this host supports ({why}).',
   'Dial this port with tls://.'
 )
+export const failedTls = /* @__PURE__ */ failure(
+  'ERR_CERTIFICATE',
+  'the TLS handshake failed ({why}).',
+  'Check that the port speaks TLS, and that the options ca and servername of your dial fit the certificate of the server.'
+)
 export const tooManyStreams = /* @__PURE__ */ failure(
   'ERR_PEERS',
   'cannot take another connection, because the limit {limit} is reached.',
@@ -310,13 +320,13 @@ export const silentServer = /* @__PURE__ */ failure(
 export const closedAtOnce = /* @__PURE__ */ failure(
   'ERR_RESET',
   'the other end closed the connection without a hello.',
-  'If the address leads to a proxy, check that the server behind it is running. Otherwise check the scheme: a port that expects TLS does that too.'
+  'If the address leads to a proxy, check that the server behind it is running. Otherwise check the scheme: a port that expects TLS does that too. So may a server that is full, or has another codec.'
 )
 export const brokenConnection = /* @__PURE__ */ loss('ERR_RESET', 'the connection broke ({why}).', reconnect)
 export const messageTooLarge = /* @__PURE__ */ failure(
   'ERR_RESET',
   'the WebSocket was closed because a message was too large for the other end.',
-  'Let the server or gateway accept messages of 65,536 bytes (maxPayload in the package ws), or pass its limit to replicate as the option messageBytesMax.'
+  'Let the server or gateway accept messages of 65,536 bytes (maxPayload in the package ws), or pass its limit as the option messageBytesMax to replicate, or to connectionOf in your own pipeline or dial.'
 )
 export const cutFrame = /* @__PURE__ */ loss(
   'ERR_CUT',

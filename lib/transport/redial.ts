@@ -155,7 +155,8 @@ export class Redial<Link extends DialledLink> {
       // A user's `dial` may return a socket that is still connecting, and that never connects.
       const isUnanswered = link.hasAdvanced() === null && error?.code === 'ERR_TIMEOUT'
       if (lastedMs >= limits.stableMs && !isUnanswered) this.#backoff.reset()
-      this.#countProgress(link, lastedMs)
+      // A peer that could not read our hello says nothing about the line.
+      if (error?.cause !== 'hello') this.#countProgress(link, lastedMs)
       if (this.link !== link) return
       this.link = null
       if (this.#attempt === null) this.#backOff(link.hasAdvanced() === null && !this.#isStopped ? ungreetedDial(error) : error)

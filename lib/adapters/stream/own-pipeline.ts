@@ -4,13 +4,15 @@
 import {
   brokenConnection,
   failedFunction,
+  failedTls,
   noConnection,
   noHello,
+  reusedCarrier,
   rowOf,
   silentServer,
   undecodedBytes
 } from '../../base/connection-failures.js'
-import { isGossipError, shown } from '../../base/errors.js'
+import { isGossipError, shown, type SessionError } from '../../base/errors.js'
 import type { Limits } from '../../base/limits.js'
 import { ignore, type Duplex, type Source } from '../../base/pull.js'
 import { withoutUserAndQuery } from '../../base/redact-address.js'
@@ -22,6 +24,11 @@ import type { AnyStream } from './detect-stream-type.js'
 
 export type OwnDial = (signal: AbortSignal) => AnyStream | PromiseLike<AnyStream>
 export type OwnPipe = (connection: PacingConnection, stream: Duplex<Frame, unknown>) => unknown
+
+/** The codes of Node and OpenSSL for a failed handshake. */
+const tlsCode = /^ERR_(SSL|TLS)_|CERT|^UNABLE_TO_/
+
+const usedCarriers = /* @__PURE__ */ new WeakSet<object>()
 
 /** Calls `dial`, and gives up when `signal` does. A connection that opens later is closed. */
 export async function dialled(dial: OwnDial, signal: AbortSignal): Promise<Connection> {
@@ -36,7 +43,9 @@ export async function dialled(dial: OwnDial, signal: AbortSignal): Promise<Conne
   }
   return new Promise((resolve, reject) => {
     const open = (carrier: AnyStream): void => {
+      if (usedCarriers.has(carrier)) throw reusedCarrier()
       const connection = connectionOf(carrier)
+      usedCarriers.add(carrier)
       if (signal.aborted) connection.destroy()
       resolve(connection)
     }
@@ -70,6 +79,8 @@ export class OwnPipeline {
    */
   causeOfNoFrame(error: Error | null): Error | null {
     const row = rowOf(error)
+    const cause = error?.cause as SessionError | undefined
+    if (tlsCode.test(cause?.code ?? '')) return failedTls({ why: textOf(cause), cause })
     if (this.#bytesIn === 0) return row === noHello && this.#isRead ? silentServer({ ms: this.limits.helloMs }) : null
     if (isGossipError(error) && row !== noHello && row !== brokenConnection) return null
     const why = row === noHello ? 'the decoder waited for more' : error === null || row ? 'the connection ended' : textOf(error)
@@ -91,7 +102,8 @@ export class OwnPipeline {
   }
 }
 
-/** An error of the user's code may quote an address with its token. */
+/** An error of the user's code may quote an address with its token, or an invalid one whose password has a slash. */
 function textOf(cause: unknown): string {
-  return withoutUserAndQuery(cause instanceof Object ? whyOf(cause) : shown(cause)).replace(/\.$/, '')
+  const text = cause instanceof Object ? whyOf(cause) : shown(cause)
+  return withoutUserAndQuery(text.replace(/\/\/\S*@/g, '//')).replace(/\.?\s*$/, '')
 }

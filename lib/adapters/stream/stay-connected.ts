@@ -2,12 +2,11 @@
  * Keeps a store connected to one peer, over a connection and a pipeline that the user provides.
  */
 import { isGossipError, misuse, shown, type SessionError } from '../../base/errors.js'
-import { warnOfDial, warnOfFailure } from '../../base/failure-warnings.js'
+import { quietDialsMax, warnOfDial, warnOfFailure, type Warning } from '../../base/failure-warnings.js'
 import { call, checkOptions, without, type Rules } from '../../base/option-rules.js'
 import { ignore, type Duplex } from '../../base/pull.js'
 import { withoutUserAndQuery } from '../../base/redact-address.js'
 import { watchWakes } from '../../base/wake-from-sleep.js'
-import type { Core } from '../../host/core/core.js'
 import type { Linkable } from '../../host/core/link-in-memory.js'
 import { streamRules, type StreamOptions } from '../../host/core/options.js'
 import { RedialledLink } from '../../node/links/redialled-link.js'
@@ -16,6 +15,11 @@ import type { PacingConnection } from './connection.js'
 import type { AnyStream } from './detect-stream-type.js'
 import { dialled, OwnPipeline } from './own-pipeline.js'
 import { coreOf } from './replicate-sessions.js'
+
+type Wait = Parameters<NonNullable<StayConnectedOptions['onBackoff']>>[0]
+
+/** Dials that time out are slow, so fewer of them make up half a minute. */
+const quietTimeoutsMax = 3
 
 /** The options of `stayConnected`. The first five are those of `createStream`. */
 export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 'receive' | 'delayMs'> & {
@@ -27,7 +31,7 @@ export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 
 
 /**
  * Connects a store, flood or bus to one peer, and reconnects with backoff until the store closes.
- * Returns a function that disconnects and stops.
+ * Returns a function that disconnects immediately, and stops.
  *
  * `dial` opens a new connection each time: anything that `connectionOf` takes, or a promise of it.
  * The peer is expected from the start, so `ready()` and `settled()` wait across reconnects.
@@ -62,29 +66,26 @@ export function stayConnected(
     causeOfNoFrame: (stream, error) => pipelines.get(stream)?.causeOfNoFrame(error) ?? null,
     // A pipe that has thrown, or that passes no abort on, leaves its connection open, which keeps the process alive.
     onEnd: (stream) => core.time.after(2 * core.limits.closeMs, () => pipelines.get(stream)?.connection.destroy(), true),
-    wait: (wait) => {
-      const { error, failures } = wait
-      if (onBackoff !== undefined) core.call(() => onBackoff(wait))
-      // The connection's errors are all this package's. So any other is from the user's code, and will not pass.
-      else if (error !== null && !isGossipError(error)) warnOfFailure(error, warning)
-      else warnOfDial(error, failures, warning)
-    }
+    wait: (wait) => (onBackoff === undefined ? warnOfWait(wait, warning) : core.call(() => onBackoff(wait)))
   })
-  const stopWaking = hurryAtWakes(core, link)
+  // In a browser, dial without a pause when the network is back or the page is shown, as a page's node does.
+  const stopWaking = 'addEventListener' in globalThis ? watchWakes(globalThis, core.time, () => link.redial.hurry()) : ignore
+  const detach = core.attach({ close: stopWaking, isRedialling: (host) => host === link.whom })
   link.begin()
+  let isStopped = false
   return () => {
+    if (!isStopped && options.send !== false) core.lostWrites.disconnecting(link.whom)
+    isStopped = true
     stopWaking()
+    detach()
     link.stop()
   }
 }
 
-/** In a browser, dials without a pause when the network is back or the page is shown, as a page's node does. */
-function hurryAtWakes(core: Core, { redial }: RedialledLink): () => void {
-  if (!('addEventListener' in globalThis)) return ignore
-  const stop = watchWakes(globalThis, core.time, () => redial.hurry())
-  const detach = core.attach({ close: stop })
-  return () => {
-    stop()
-    detach()
-  }
+/** Warns of a failed dial or a lost connection, if that is due. */
+function warnOfWait({ error, failures }: Wait, warning: Warning): void {
+  // The connection's errors are all this package's. So any other is from the user's code, and will not pass.
+  if (error !== null && !isGossipError(error)) return warnOfFailure(error, warning)
+  const isOverdue = error?.code === 'ERR_TIMEOUT' && failures >= quietTimeoutsMax
+  warnOfDial(error, isOverdue ? Math.max(failures, quietDialsMax) : failures, warning)
 }

@@ -111,6 +111,13 @@ export class LostWrites {
     this.reviewExit()
   }
 
+  /** Call before the program disconnects from a peer. The writes that no peer has yet stay meant for it. */
+  disconnecting(name: string): void {
+    const { sessions } = this.core.replica
+    if (this.#isKept([sessions.bestGone, ...[...sessions].map(({ peer }) => peer), ...sessions.absent.values()])) return
+    remember(this.#unreached, name, 'all')
+  }
+
   /** Call when the program says that it no longer waits for a host. */
   forget(host: string): void {
     this.#unreached.delete(host)

@@ -32,7 +32,6 @@ const linksOf = /* @__PURE__ */ new WeakMap<Core, Set<RedialledLink>>()
 
 export class RedialledLink {
   readonly redial: Redial<SessionLink>
-  /** The host that last answered; until then, the `id`. */
   #whom: string
   /** The latest session that `onConnect` was called for. */
   #greeted: Session | undefined
@@ -58,9 +57,13 @@ export class RedialledLink {
         if (event === 'connect') this.#onConnect()
       },
       ...useWatcher(core, () => this.redial.noteUse()),
-      isRedialling: (host) => host === this.#whom,
       close: () => this.#finish()
     })
+  }
+
+  /** The host that is expected, or the `id` until one has answered. */
+  get whom(): string {
+    return this.#whom
   }
 
   begin(): void {

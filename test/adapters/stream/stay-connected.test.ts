@@ -164,16 +164,57 @@ test('names the codec in one warning, however a connection with another codec en
   t.match(pair.warnings.join(), /decoded no frame.*same codec/)
 })
 
-test('blames the address, and not before eight dials, when the server sends nothing', async (t) => {
+test('blames the address after half a minute, and backs off, when the server sends nothing', async (t) => {
   for (const pingMs of [5_000, 500]) {
     const pair = new Pair(t)
     pair.state = 'frozen'
     stayConnected(createStore({ host: 'sensor', time: pair.clock, pingMs }), pair.dial, { pipe })
-    await pair.pass(60_000)
+    await pair.pass(25_000)
     t.deepEqual(pair.warnings, [])
-    await pair.pass(300_000)
-    t.equal(pair.warnings.length, 1)
+    await pair.pass(10_000)
     t.match(pair.warnings.join(), /sent nothing.*Check the address/)
+    await pair.pass(600_000)
+    t.deepEqual([pair.warnings.length, pair.dials < 50], [1, true])
+  }
+})
+
+test('names a failed TLS handshake and a changed cause, also after a long outage', async (t) => {
+  const pair = new Pair(t)
+  let code = 'ECONNREFUSED'
+  stayConnected(pair.client, () => {
+    if (code === 'hang') return new Promise(() => {})
+    return { source: (_: unknown, cb: (end: Error) => void) => cb(Object.assign(new Error(code), { code })), sink() {} }
+  }, { pipe })
+  for (code of ['ECONNREFUSED', 'DEPTH_ZERO_SELF_SIGNED_CERT', 'hang']) await pair.pass(100_000)
+  t.deepEqual(pair.warnings.map((text) => /ECONNREFUSED|TLS handshake|nobody answered/.exec(text)?.[0]), [
+    'ECONNREFUSED',
+    'TLS handshake',
+    'nobody answered'
+  ])
+})
+
+test('refuses a connection that dial has returned before', async (t) => {
+  const pair = new Pair(t)
+  const connection = pair.dial()
+  stayConnected(pair.client, () => connection, { pipe })
+  await pair.pass(1_000)
+  await pair.kill()
+  await pair.pass(100_000)
+  t.equal(pair.warnings.length, 1)
+  t.match(pair.warnings.join(), /used before/)
+})
+
+test('reports a write that was unconfirmed at the stop, and no later one', async (t) => {
+  for (const isBefore of [true, false]) {
+    const pair = new Pair(t)
+    const stop = pair.connect()
+    await pair.pass(1_000)
+    if (isBefore) pair.client.counter('calls').increment()
+    stop()
+    await pair.pass(1_000)
+    if (!isBefore) pair.client.counter('calls').increment()
+    await pair.isDone(pair.client.close(), 2_000)
+    t.deepEqual([callsOf(pair.server), pair.warnings.filter((text) => /may be lost/.test(text)).length], [0, isBefore ? 1 : 0])
   }
 })
 
@@ -188,7 +229,7 @@ test('blames the pipeline when pipe never reads the connection', async (t) => {
 test('shows no token or password in a warning or a timeout', async (t) => {
   const address = 'wss://ann:SECRET@example.test/sync?token=SECRET'
   const fail = (): never => {
-    throw new Error(`cannot open ${address}`)
+    throw new Error(`cannot open ${address.replace(':SECRET', ':SECRET/SECRET')}`)
   }
   const mistakes: ((pair: Pair) => unknown)[] = [
     (pair) => stayConnected(pair.client, fail),
