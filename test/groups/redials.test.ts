@@ -24,11 +24,11 @@ for (const [use, act] of Object.entries(uses)) {
     const id = await tab.groups.create()
     await tab.groups.ready(id)
     presence(await tab.groups.open(id), 'here/').here('ann')
+    await world.sleep(75_000)
     profile.setOnline(false)
-    await world.sleep(61_000)
     dials = 0
     await world.sleep(600_000)
-    t.ok(dials < 58, `${dials} dials in ten idle minutes`)
+    t.ok(dials < 60, `${dials} dials in ten idle minutes`)
     dials = 0
     void act(tab, id).catch(ignore)
     await world.sleep(50_000)

@@ -66,14 +66,10 @@ staysQuiet('a node keeps a host that is away, and closes only when that host is 
 
 staysQuiet('a hub has a packet for a visitor that leaves', async () => {
   const { world, a, b } = await pair()
-  const push = (): void => {
-    a.node.send('b', 'news')
-    world.clock.after(1, push)
-  }
-  push()
-  await world.run(20)
+  // The store hears of the end before the node does, which still accepts the packet.
+  a.node.store.on('disconnect', () => assert.equal(a.node.send('b', 'news'), true))
   void b.node.close()
-  await world.run(200)
+  await world.run(minute)
 })
 
 staysQuiet('a link breaks after a packet was sent, so that it may have arrived', async () => {
