@@ -146,6 +146,18 @@ test('blames the server only when the program has not closed the dialling WebSoc
   }
 })
 
+test('blames the server when the program closes the WebSocket in its own listener for the error', async (t) => {
+  // In a browser, and in Node 22, whose socket still counts as connecting.
+  for (const [readyState, error] of [[3, undefined], [0, new Error('refused')]] as const) {
+    const socket = Object.assign(new EventTarget(), { binaryType: '', readyState: 0, bufferedAmount: 0, send() {}, close() {} })
+    socket.addEventListener('error', () => socket.close())
+    const ended = read(duplexOf(socket as unknown as WebSocketLike))
+    socket.readyState = readyState
+    socket.dispatchEvent(Object.assign(new Event('error'), { error }))
+    t.match(String((await ended).end), /was not reached|no connection was made/)
+  }
+})
+
 test('names messageBytesMax when the server refuses a message for its size, and syncs with that option', async (t) => {
   const [store, hub] = [createStore({ host: 'page' }), createStore({ host: 'hub' })]
   const server = new WebSocketServer({ host, port: 0, maxPayload: 1_000 })
