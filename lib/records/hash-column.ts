@@ -18,6 +18,8 @@ const slotBits = 13
 type Chunk = { readonly keys: string[]; readonly hashes: number[]; filter: Uint8Array | null }
 
 export class HashColumn {
+  /** The number of entries. */
+  size = 0
   /** No chunk is empty. */
   readonly #chunks: Chunk[] = []
 
@@ -38,6 +40,7 @@ export class HashColumn {
     if ((this.#chunks.at(-1)?.keys.length ?? Infinity) >= chunkEntriesMax)
       this.#chunks.push({ keys: [], hashes: [], filter: null })
     const last = this.#chunks.at(-1) as Chunk
+    this.size += 1
     last.keys.push(key)
     last.hashes.push(hash)
     noteAdded(last, hash)
@@ -46,6 +49,7 @@ export class HashColumn {
   add(key: string, hash: number): void {
     const { chunkIndex, chunk, at } = this.#placeOf(key)
     if (chunk === undefined) return this.push(key, hash)
+    this.size += 1
     chunk.keys.splice(at, 0, key)
     chunk.hashes.splice(at, 0, hash)
     noteAdded(chunk, hash)
@@ -61,6 +65,7 @@ export class HashColumn {
       const { chunkIndex, chunk, at } = this.#placeOf(key)
       if (chunk?.keys[at] !== key) return removed
       if (chunk.keys.length === 1) this.#chunks.splice(chunkIndex, 1)
+      this.size -= 1
       chunk.keys.splice(at, 1)
       removed.push(...chunk.hashes.splice(at, 1))
     }

@@ -15,6 +15,9 @@ export const likelyFieldsMax = 4
 /** A longer array is more likely a drawing or a vector than a list of tags, and each element would cost an entry. */
 export const likelyKeysMax = 16
 
+/** The same for the mean of all rows. It keeps all guesses together smaller than the rows themselves. */
+export const likelyMeanKeysMax = 2
+
 /** The ID of a signed row has 83 characters. */
 const likelyCharsMax = 100
 
@@ -24,11 +27,11 @@ const sampleStride = 61
 /** The fields that hold only a few short keys in a sample of the newest rows. A short list has none. */
 export function likelyFieldsOf(list: List): string[] {
   if (list.keys.size <= shortRowsMax) return []
-  const verdicts = new Map<string, boolean>()
-  for (const row of sampleOf(list)) {
-    for (const [field, value] of Object.entries(row)) verdicts.set(field, verdicts.get(field) !== false && isLikely(value))
+  const [sample, keyCounts] = [sampleOf(list), new Map<string, number>()]
+  for (const row of sample) {
+    for (const [field, value] of Object.entries(row)) keyCounts.set(field, (keyCounts.get(field) ?? 0) + keyCountOf(value))
   }
-  return [...verdicts.keys()].filter((field) => verdicts.get(field))
+  return [...keyCounts].filter(([, count]) => count <= likelyMeanKeysMax * sample.length).map(([field]) => field)
 }
 
 function sampleOf(list: List): object[] {
@@ -42,7 +45,9 @@ function sampleOf(list: List): object[] {
   return rows.filter(isPlainObject)
 }
 
-function isLikely(value: unknown): boolean {
+/** Infinity for a value that rules its field out. */
+function keyCountOf(value: unknown): number {
   const keys: unknown[] = Array.isArray(value) ? value : [value]
-  return keys.length <= likelyKeysMax && keys.every((key) => isFieldKey(key) && String(key).length <= likelyCharsMax)
+  const areShort = keys.every((key) => isFieldKey(key) && String(key).length <= likelyCharsMax)
+  return areShort && keys.length <= likelyKeysMax ? keys.length : Infinity
 }

@@ -2,6 +2,7 @@
  * Tests how the indexes of a long list read its rows, which fields they guess, and their hashes.
  */
 import test from 'tape'
+import { createStore } from '../../index.js'
 import type { Json } from '../../lib/base/json.js'
 import { records, type StandardSchema } from '../../lib/entries/records.js'
 import { hashOfKey } from '../../lib/records/field-hasher.js'
@@ -50,8 +51,29 @@ test('validates only the rows of a view when the first build was for another fie
 })
 
 test('guesses a field only when its keys have at most 100 characters, and at most 16 are in a row', (t) => {
-  const row = { short: 'x'.repeat(100), long: 'x'.repeat(101), few: numbers(16), many: numbers(17), nested: {} }
-  t.deepEqual(guessedOf(Object.keys(row), () => row), ['short', 'few'])
+  const rowOf = (i: number): Record<string, Json> => {
+    const [few, many] = i % 16 === 0 ? [numbers(16), numbers(17)] : [[], []]
+    return { short: 'x'.repeat(100), long: 'x'.repeat(101), few, many, nested: {} }
+  }
+  t.deepEqual(guessedOf(Object.keys(rowOf(0)), rowOf), ['short', 'few'])
+  t.end()
+})
+
+test('guesses a field only when it has at most two keys a row on average, also before the sample', (t) => {
+  const rowOf = (i: number): Record<string, Json> => ({ two: numbers(2), three: numbers(3), old: numbers(i < 500 ? 16 : 1) })
+  t.deepEqual(guessedOf(['two', 'three', 'old'], rowOf), ['two'])
+  t.end()
+})
+
+test('leaves out the rows that have expired by a jump of the clock when a view is opened', (t) => {
+  let now = Date.now()
+  const store = createStore({ host: 'a', time: new Clock(), now: () => now })
+  for (let i = 0; i < 20; i += 1) store.register(nameOf(i)).write({ board: 1 }, i < 10 ? {} : { expire: now + 60_000 })
+  const posts = records(store, 'post/')
+  t.equal(posts.newest(1).value.length, 1)
+  now += 61_000
+  const view = posts.where('board', 1)
+  t.deepEqual([view.value.length, view.count.value], [10, 10])
   t.end()
 })
 
