@@ -13,7 +13,7 @@ export function observerOf(core: Core): GossipListener {
   return {
     change: (change) => {
       for (const subscriber of core.subscribers) subscriber.change?.(change)
-      core.lostWrites.changed()
+      core.lostWrites.changed(change)
     },
     expire: (name) => {
       for (const subscriber of core.subscribers) subscriber.expire?.(name)

@@ -53,6 +53,8 @@ export class LostWrites {
   #isTold = false
   /** Whether a write only chooses what this host reads; null if none does. */
   #isChoice: Counts | null = null
+  /** Whether the check at the exit was planned without a text, because this host had only read. */
+  #wasReader = false
   #filterCallsLeft = 0
   #cancelWarning: (() => void) | null = null
 
@@ -152,10 +154,10 @@ export class LostWrites {
   }
 
   /** Call after each change. */
-  changed(): void {
+  changed(change: Change): void {
     this.#isTold = false
-    // A host that has only read so far has planned no text.
-    if (this.#cancelWarning === null || this.#isChoice !== null) this.reviewExit()
+    const isFirstWrite = this.#wasReader && change.author === this.core.replica.own && this.#isContent(change)
+    if (this.#cancelWarning === null || isFirstWrite) this.reviewExit()
   }
 
   /** Plans or cancels the check at the exit. It runs often, so it calls no filter. */
@@ -163,8 +165,9 @@ export class LostWrites {
     this.#cancelWarning?.()
     this.#cancelWarning = null
     if (!this.#canLoseAtExit()) return
+    this.#wasReader = this.#onlyReads()
     const peer = this.#firstUnfiltered()
-    const textIfCollected = peer === undefined || this.#onlyReads() ? null : lossAtExit(this.#lossOf([peer]))
+    const textIfCollected = peer === undefined || this.#wasReader ? null : lossAtExit(this.#lossOf([peer]))
     this.#cancelWarning = warnBeforeExit(realTime, this.#atExit.bind(this), textIfCollected)
   }
 
@@ -236,8 +239,11 @@ export class LostWrites {
 
   #onlyReads(): boolean {
     const { log, own } = this.core.replica
-    const isChoice = this.#isChoice
-    return isChoice !== null && lastWrites(log.livesOf(own.host), (change) => isLasting(change) && !isChoice(change)).size === 0
+    return this.#isChoice !== null && lastWrites(log.livesOf(own.host), (change) => this.#isContent(change)).size === 0
+  }
+
+  #isContent(change: Change): boolean {
+    return isLasting(change) && this.#isChoice?.(change) !== true
   }
 
   /** Emits the event, and returns whether it had a listener. A `once` is gone afterwards. */
