@@ -30,11 +30,15 @@ export function cancelSource(reader: ReadableStreamDefaultReader<Uint8Array>): v
 function surviveLateWrite(error: unknown): void {
   // With a capture callback, such as that of a domain, Node calls no listeners.
   if (!isLateWrite(error) || process.hasUncaughtExceptionCaptureCallback()) return
-  if (isFromAdapter(error)) skipListenersOnce()
+  if (isFromAdapter(error)) skipListenersOnce(error)
   else process.once('uncaughtException', report)
 }
 
-function skipListenersOnce(): void {
+function skipListenersOnce(error: Error): void {
+  // A process may have two copies of this package, such as one for `import` and one for `require`.
+  const mark = Symbol.for('pull-gossip.skipped')
+  if (mark in error) return
+  Reflect.set(error, mark, true)
   const listeners = process.rawListeners('uncaughtException') as NodeJS.UncaughtExceptionListener[]
   process.removeAllListeners('uncaughtException').once('uncaughtException', () => {
     for (const listener of listeners) process.on('uncaughtException', listener)
