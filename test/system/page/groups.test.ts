@@ -15,7 +15,7 @@ import { deadlineMs } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
 import { openRelease } from '../../support/released.js'
 import { installed, startExample, type Example } from './example.js'
-import { expectOutage, opened, picture } from './opened.js'
+import { expectOutage, maySendLate, opened, picture } from './opened.js'
 
 const hasReact = existsSync(join(root, 'test/system/runtimes/node_modules/react-dom'))
 const skip = noChromium || lack(hasReact ? null : 'React is not installed: npm ci --prefix test/system/runtimes')
@@ -318,6 +318,7 @@ test('opens all that the page and the pub of 0.5.0 have stored', { skip: skip ||
   await says(ann, 'The group has moved')
   const link = await linkOf(ann)
   expectOutage(ann, eve)
+  for (const page of [ann, eve]) maySendLate.add(page)
   await old.stop()
   await says(ann, 'Offline')
   await enter(ann, 'New item', unsent)
@@ -327,6 +328,7 @@ test('opens all that the page and the pub of 0.5.0 have stored', { skip: skip ||
   for (const page of [ann, eve]) await page.goto('about:blank')
 
   const today = await startAfter(t, old)
+  for (const page of [ann, eve]) maySendLate.delete(page)
   for (const page of [ann, eve]) await page.goto(today.url)
   await says(eve, 'This group is gone.')
   await lists(eve, milk)

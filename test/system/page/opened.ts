@@ -30,13 +30,17 @@ export function expectOutage(...pages: Page[]): void {
   for (const page of pages) mayLoseHost.add(page)
 }
 
+/** The pages that run 0.5.0 at the moment. That version may write to a WebSocket that its server is closing. */
+export const maySendLate = new WeakSet<Page>()
+
 /** Opens a page. Any error in it fails the test, including a violation of its security policy. */
 export async function opened(t: Test, url: string): Promise<Page> {
   const context = await profileOf(t, { viewport: { width: 1240, height: 1000 }, reducedMotion: 'no-preference' })
   const page = await context.newPage()
   page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
   page.on('console', (message) => {
-    const isExpected = mayLoseHost.has(page) && lostHost.test(message.text())
+    const isLateSend = maySendLate.has(page) && message.text().includes('already in CLOSING or CLOSED state')
+    const isExpected = isLateSend || (mayLoseHost.has(page) && lostHost.test(message.text()))
     if (message.type() === 'error' && !isExpected) t.fail(`the page logged an error: ${message.text()}`)
   })
   page.on('request', (request) => {
