@@ -73,8 +73,6 @@ export function warnOfFailure(error: SessionError, warning: Warning): void {
 export function warnOfDial(error: SessionError | null, failures: number, warning: Warning): void {
   if (error !== null && !mayPass(error)) warnOfFailure(error, warning)
   else if (failures === quietDialsMax) warnOfCause(error === null ? closedAtOnce() : explained(error), warning)
-  // The cause may change during an outage.
-  else if (failures > quietDialsMax && error !== null) warnOfFailure(error, warning)
 }
 
 /** Whether an error has the code of a connection that broke, fell silent or was never made. */

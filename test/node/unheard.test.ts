@@ -80,6 +80,16 @@ staysQuiet('a link breaks after a packet was sent, so that it may have arrived',
   await world.run(minute)
 })
 
+staysQuiet('a node that has long dialled its own address fails to reach it for a moment', async () => {
+  const world = new World()
+  const server = world.server('a', { connect: 'sim://a' })
+  await world.run(10 * minute)
+  const dial = server.dial.bind(server)
+  server.dial = () => null
+  await world.run(minute)
+  server.dial = dial
+})
+
 warnsUnlessHeard('no host is at an address', /no link to sim:\/\/typo.*Check the address/, async (ear) => {
   const world = new World()
   ear.on(world.server('a', { connect: 'sim://typo' }).node, 'backoff')
