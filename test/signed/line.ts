@@ -30,9 +30,13 @@ export class Line {
     this.#carry(b, right.source, new FakePeer(left, { deaf: true }))
   }
 
-  /** The bytes of both directions, without pings. */
+  /**
+   * The bytes of both directions, without pings. A tally depends on the session's random nonces, so
+   * each of its numbers counts as three characters, which makes all runs give the same result.
+   */
   get bytes(): number {
-    return JSON.stringify(this.frames.filter((frame) => !('t' in frame))).length
+    const frames = this.frames.filter((frame) => !('t' in frame))
+    return JSON.stringify(frames, (key, value) => key === 'tally' ? value.map(() => -10) : value).length
   }
 
   /** Runs the clock, and then cuts the line. */
