@@ -50,6 +50,27 @@ test("calls an app's crash handler only for the app's own error when callers lea
   t.match(stderr, /^The crash handler got Error: a bug of the app/m)
 })
 
+test("calls an app's crash handler for its own error after a late write when the club is loaded twice", slow, (t) => {
+  const url = new URL('../../lib/club/server/cancel-source.ts', import.meta.url).href
+  // Whether Node's adapter really writes late depends on its version, so the program imitates that error.
+  const input = `
+    for (const copy of ['?first', '?second']) {
+      const { cancelSource } = await import(${JSON.stringify(url)} + copy)
+      cancelSource(new ReadableStream().getReader())
+    }
+    process.on('uncaughtException', ({ message }) => console.log(message))
+    const stack = '    at node:internal/webstreams/adapters:1:1'
+    const late = Object.assign(new Error('Controller is already closed'), { code: 'ERR_INVALID_STATE', stack })
+    for (const error of [late, new Error('a bug of the app')]) setImmediate(() => { throw error })`
+  const { stdout, stderr } = spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module'], {
+    input,
+    encoding: 'utf8',
+    timeout: 120_000
+  })
+  t.equal(stdout, 'a bug of the app\n', stderr)
+  t.end()
+})
+
 test('has cancelled an open stream when the pub has closed', async (t) => {
   let isCancelled = false
   const source = new ReadableStream({

@@ -1,8 +1,11 @@
 /**
  * Runs one program for each failure of private groups.
  */
+import test from 'tape'
 import { ignore } from '../../lib/base/pull.js'
+import { slow } from '../support/slow.js'
 import { staysQuiet, warnsUnlessHeard } from '../support/unheard.js'
+import { warningsIn } from '../support/warnings.js'
 import type { SimTab } from './world/profile.js'
 import { play, type World } from './world/world.js'
 
@@ -58,3 +61,23 @@ warnsUnlessHeard('the option options throws for several groups', /no limits toda
   for (let i = 0; i < 3; i += 1) await groups.create().catch(ignore)
   await world.sleep(30_000)
 }))
+
+test('warns of each loss when two groups lose writes within a minute', slow, async (t) => {
+  const warnings = warningsIn(t)
+  await play(async (world) => {
+    const { groups } = await (await world.person('ann')).tab({ options: () => ({ limits: { cellsMax: 20 } }) })
+    groups.on('filling', ignore)['listeners'].all.delete('error')
+    const ids = [await groups.create(), await groups.create()]
+    for (const id of ids) await groups.ready(id)
+    for (const { id, link } of groups.list.value) {
+      const bob = await world.member(`bob${ids.indexOf(id)}`, link)
+      await bob.use(id, (store) => {
+        for (let i = 0; i < 40; i += 1) store.register(`note/${i}`).write('See you all on Thursday')
+      })
+      await bob.groups.ready(id)
+    }
+    for (const id of ids) await groups.move(id, { discard: true })
+    const losses = warnings.filter((text) => text.includes('this device lacks'))
+    t.deepEqual(ids.map((id) => losses.filter((text) => text.includes(id)).length), [1, 1])
+  })
+})

@@ -164,6 +164,19 @@ test('names the codec in one warning, however a connection with another codec en
   t.match(pair.warnings.join(), /decoded no frame.*same codec/)
 })
 
+test('blames the pipeline, and not the line, when only the server cannot decode', async (t) => {
+  const pair = new Pair(t)
+  pair.server.counter('calls').increment()
+  stayConnected(pair.client, () => {
+    const [near, far] = joined()
+    // This decoder waits for the end of a frame forever.
+    pipe({ source: () => {}, sink: far.sink }, pair.server.createStream({ onEnd: () => {} }))
+    return near
+  }, { pipe })
+  await pair.pass(100_000)
+  t.deepEqual(pair.warnings.map((text) => /received no hello.*same codec/.test(text) || text), [true])
+})
+
 test('blames the address after half a minute, and backs off, when the server sends nothing', async (t) => {
   for (const pingMs of [5_000, 500]) {
     const pair = new Pair(t)

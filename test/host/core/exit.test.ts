@@ -7,9 +7,10 @@ import test from 'tape'
 import { deadlineMs } from '../../support/deadline.js'
 import { slow } from '../../support/slow.js'
 
+const urlOf = (path: string): string => JSON.stringify(pathToFileURL(path).href)
+
 /** Runs a program that has a store `job` with one write. */
 function run(code: string): { status: number | null; stderr: string } {
-  const urlOf = (path: string): string => JSON.stringify(pathToFileURL(path).href)
   const program = `
     import { createStore, link } from ${urlOf('index.ts')}
     import { createNode } from ${urlOf('lib/entries/node.ts')}
@@ -87,6 +88,29 @@ test('follows the rule of close at the exit, for filters, a late ready and a for
     })()
     for (let i = 0; i < 3; i += 1) await turn().then(() => gc())`)
   t.deepEqual([...stderr.matchAll(/"(\w+)" may be lost/g)].map(([, host]) => host), ['shared', 'job'], stderr)
+  t.end()
+})
+
+test('warns of a dropped reader only if it has posted, and plans that warning only once', slow, (t) => {
+  const { status, stderr } = run(`
+    const { createKeys, followGraph, signed } = await import(${urlOf('lib/entries/signed.ts')})
+    const turn = () => new Promise((resolve) => setTimeout(resolve, 1))
+    async function followAndPost(posts) {
+      const graph = followGraph()
+      const me = await signed({ keys: await createKeys(), follow: graph })
+      const store = createStore({ net: 'club', signed: me, expect: ['pub-' + posts] })
+      graph.follow((await createKeys()).id)
+      await turn()
+      for (let i = 0; i < posts; i += 1) store.register(me.identity + '/post').write(i)
+    }
+    let plans = 0
+    process.on('newListener', (event) => (plans += Number(event === 'beforeExit')))
+    await followAndPost(100)
+    console.error('plans:', plans < 10 ? 'few' : plans)
+    await followAndPost(0)
+    for (let i = 0; i < 8; i += 1) await turn().then(() => gc())`)
+  t.deepEqual([status, /may be lost.*pub-100/.test(stderr), stderr.includes('pub-0')], [0, true, false], stderr)
+  t.match(stderr, /plans: few/)
   t.end()
 })
 
