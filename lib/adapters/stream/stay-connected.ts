@@ -87,7 +87,7 @@ function warnOfWait({ error, failures }: Wait, warning: Warning): void {
   // The connection's errors are all this package's. So any other is from the user's code, and will not pass.
   if (error !== null && !isGossipError(error)) return warnOfFailure(error, warning)
   // The cause may change during an outage, so later failures are looked at too.
-  const isOverdue = failures > quietDialsMax || (error?.code === 'ERR_TIMEOUT' && failures >= quietTimeoutsMax)
-  if (isOverdue && error !== null) warnOfFailure(error, warning)
-  else warnOfDial(error, failures, warning)
+  if (error !== null && failures > quietDialsMax) return warnOfFailure(error, warning)
+  const isOverdue = error?.code === 'ERR_TIMEOUT' && failures >= quietTimeoutsMax
+  warnOfDial(error, isOverdue ? quietDialsMax : failures, warning)
 }

@@ -191,6 +191,14 @@ test('blames the address after half a minute, and backs off, when the server sen
   }
 })
 
+test('warns of a server that sends nothing when timeoutMs is shorter than helloMs', async (t) => {
+  const pair = new Pair(t)
+  pair.state = 'frozen'
+  stayConnected(createStore({ host: 'sensor', time: pair.clock, pingMs: 500, limits: { timeoutMs: 3_000 } }), pair.dial, { pipe })
+  await pair.pass(200_000)
+  t.deepEqual(pair.warnings.map((text) => /no link.*nothing/.test(text) || text), [true])
+})
+
 test('names a failed TLS handshake and a changed cause, also after a long outage', async (t) => {
   const pair = new Pair(t)
   let code = 'ECONNREFUSED'
