@@ -14,11 +14,11 @@ import {
 } from '../../base/connection-failures.js'
 import { isGossipError, shown, type SessionError } from '../../base/errors.js'
 import type { Limits } from '../../base/limits.js'
-import { ignore, type Duplex, type Source } from '../../base/pull.js'
+import { ignore, type Abort, type Duplex, type Source } from '../../base/pull.js'
 import { withoutUserAndQuery } from '../../base/redact-address.js'
 import type { Frame } from '../../protocol/wire/message.js'
 import { pipeFrames, type FrameStream } from '../../protocol/wire/pipe.js'
-import { whyOf, type Connection } from '../../transport/connection.js'
+import { broken, whyOf, type Connection } from '../../transport/connection.js'
 import { connectionOf, type PacingConnection } from './connection.js'
 import type { AnyStream } from './detect-stream-type.js'
 
@@ -59,13 +59,18 @@ export async function dialled(dial: OwnDial, signal: AbortSignal): Promise<Conne
 export class OwnPipeline {
   #isRead = false
   #bytesIn = 0
+  /** How the pipeline has aborted the connection's source. */
+  #ownAbort: Abort = null
 
   constructor(readonly connection: Connection, private readonly stream: FrameStream, private readonly limits: Limits) {}
 
   /** Pipes the connection and the stream into each other. If `pipe` fails, the stream ends with that error. */
   start(pipe: OwnPipe | undefined): void {
-    const { stream, connection, connection: { source } } = this
-    const watched = Object.assign(connection as PacingConnection, { source: this.#watch(source) })
+    const { stream, connection, connection: { source, sink } } = this
+    const watched = Object.assign(connection as PacingConnection, {
+      source: this.#watch(source),
+      sink: (read: Source<Uint8Array | string>) => sink((abort, cb) => read(abort && this.#withCode(abort), cb))
+    })
     if (pipe === undefined) return pipeFrames(stream, watched, this.limits)
     new Promise((resolve) => resolve(pipe(watched, stream as Duplex<Frame, unknown>))).catch((cause: unknown) => {
       stream.source(isGossipError(cause) ? cause : failedFunction({ name: 'pipe', why: textOf(cause), cause }), ignore)
@@ -87,9 +92,15 @@ export class OwnPipeline {
     return undecodedBytes({ bytes: this.#bytesIn, why, cause: error })
   }
 
+  /** A carrier may abort its output with an error of its own, which would be taken for one of the codec. */
+  #withCode(abort: Abort): Abort {
+    return abort === true || abort === this.#ownAbort || isGossipError(abort) ? abort : broken(abort)
+  }
+
   #watch(read: Source<Uint8Array>): Source<Uint8Array> {
     return (abort, cb) => {
       this.#isRead ||= !abort
+      this.#ownAbort ||= abort
       read(abort, (end, bytes) => {
         if (!end) {
           this.#bytesIn += bytes?.length ?? 0

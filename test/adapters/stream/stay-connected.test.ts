@@ -6,6 +6,7 @@ import json from 'pull-json-doubleline'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
 import { createStore, type Duplex, type Source, type Store } from '../../../index.js'
+import { doubleline } from '../../../lib/entries/codec.js'
 import { createNode } from '../../../lib/entries/node.js'
 import { replicate, stayConnected, type StayConnectedOptions } from '../../../lib/entries/stream.js'
 import type { Connection } from '../../../lib/transport/connection.js'
@@ -212,6 +213,52 @@ test('names a failed TLS handshake and a changed cause, also after a long outage
     'TLS handshake',
     'nobody answered'
   ])
+})
+
+test('blames no codec when a carrier aborts its output with an error that has no code', async (t) => {
+  const pair = new Pair(t)
+  let cut = (): void => {}
+  stayConnected(pair.client, async () => {
+    const near = await pair.dial()
+    const sink: Bytes['sink'] = (read) => {
+      cut = () => read(new Error('the radio is off'), () => {})
+      near.sink(read)
+    }
+    return { ...near, sink }
+  })
+  await pair.pass(1_000)
+  cut()
+  await pair.pass(1_000)
+  t.deepEqual([pair.dials, pair.client.coherent, pair.warnings], [2, true, []])
+})
+
+test("warns of a decoder's error when the carrier passes it on to its output", async (t) => {
+  const pair = new Pair(t)
+  let isBroken = false
+  stayConnected(pair.client, async () => {
+    const near = await pair.dial()
+    let output: Source<Uint8Array | string> | undefined
+    const source: Bytes['source'] = (abort, cb) => {
+      if (abort) output?.(abort, () => {})
+      near.source(abort, cb)
+    }
+    const sink: Bytes['sink'] = (read) => near.sink(output = read)
+    return { source, sink }
+  }, {
+    pipe({ source, sink }, stream) {
+      const check = pull.map((bytes: Uint8Array) => {
+        if (isBroken) throw new Error('a wrong checksum')
+        return bytes
+      })
+      stream.sink(doubleline.parse()(check(source)))
+      sink(doubleline.stringify()(stream.source))
+    }
+  })
+  await pair.pass(1_000)
+  isBroken = true
+  pair.server.counter('calls').increment()
+  await pair.pass(1_000)
+  t.match(pair.warnings.join(), /stage.*a wrong checksum/)
 })
 
 test('refuses a connection that dial has returned before', async (t) => {
