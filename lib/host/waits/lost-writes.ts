@@ -117,7 +117,8 @@ export class LostWrites {
   disconnecting(name: string): void {
     const { sessions } = this.core.replica
     if (this.#isKept([sessions.bestGone, ...[...sessions].map(({ peer }) => peer), ...sessions.absent.values()])) return
-    remember(this.#unreached, name, 'all')
+    const [session] = sessions.with(name)
+    remember(this.#unreached, name, session === undefined ? this.#sent.get(name) ?? 'all' : sentBy(session))
   }
 
   /** Call when the program says that it no longer waits for a host. */

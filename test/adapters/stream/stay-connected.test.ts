@@ -5,7 +5,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import json from 'pull-json-doubleline'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
-import { createStore, type Duplex, type Source, type Store } from '../../../index.js'
+import { createStore, type Duplex, type Source, type Store, type StoreOptions } from '../../../index.js'
 import { doubleline } from '../../../lib/entries/codec.js'
 import { createNode } from '../../../lib/entries/node.js'
 import { replicate, stayConnected, type StayConnectedOptions } from '../../../lib/entries/stream.js'
@@ -28,7 +28,7 @@ function pipe(bytes: Bytes, stream: Duplex<unknown, unknown>): void {
 /** A client, and a server that can be absent or frozen. */
 class Pair {
   readonly clock = new Clock()
-  readonly client = createStore({ host: 'client', time: this.clock })
+  readonly client: Store
   readonly warnings: string[]
   /** The client's connections that were not destroyed. */
   readonly open = new Set<Connection>()
@@ -36,7 +36,8 @@ class Pair {
   state: 'up' | 'absent' | 'frozen' = 'up'
   dials = 0
 
-  constructor(t: Test) {
+  constructor(t: Test, options: Partial<StoreOptions> = {}) {
+    this.client = createStore({ host: 'client', time: this.clock, ...options })
     this.warnings = warningsIn(t)
   }
 
@@ -283,6 +284,20 @@ test('reports a write that was unconfirmed at the stop, and no later one', async
     if (!isBefore) pair.client.counter('calls').increment()
     await pair.isDone(pair.client.close(), 2_000)
     t.deepEqual([callsOf(pair.server), pair.warnings.filter((text) => /may be lost/.test(text)).length], [0, isBefore ? 1 : 0])
+  }
+})
+
+test('reports only writes that the server may read as lost at the stop', async (t) => {
+  for (const [isAbsent, name] of [[false, 'own'], [true, 'own'], [false, 'calls'], [true, 'calls']] as const) {
+    const pair = new Pair(t, { authorize: () => ({ read: ({ name }) => name !== 'own' }) })
+    const stop = pair.connect({ onBackoff: () => {} })
+    await pair.pass(1_000)
+    if (isAbsent) await pair.kill()
+    pair.client.counter(name).increment()
+    stop()
+    await pair.pass(1_000)
+    await pair.isDone(pair.client.close(), 2_000)
+    t.equal(pair.warnings.filter((text) => /may be lost/.test(text)).length, name === 'own' ? 0 : 1)
   }
 })
 
