@@ -174,6 +174,30 @@ for (const when of ['before the build reads it', 'after the build has read it', 
   })
 }
 
+test("shows the schema no other name's value when that has taken the cell of a row during the build", async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'ann', { limits: { graceMs: 1_000, skewMsMax: 1_000 } })
+  const rows = numbers(1_000)
+  for (const i of rows) store.register(nameOf(i)).write({ sort: 'post' }, { expire: store.now() + 1_000 })
+  const seen = new Set<unknown>()
+  const validate = (row: unknown) => {
+    seen.add((row as Fields)['sort'])
+    return { value: row as Fields }
+  }
+  const posts = records(store, 'post/', { '~standard': { validate } })
+  clock.settle()
+  const { count } = posts.where('sort', 'post')
+  t.equal(count.value, undefined)
+  // After this write, the list hears of further changes only when the build has had its next slice.
+  store.register(nameOf(rows.length)).write({ sort: 'post' })
+  await whileWorkWaits(clock, () => {
+    clock.run(10_000)
+    for (const i of rows) store.register(`draft/${i}`).write({ sort: 'draft' })
+  })
+  clock.run(100)
+  t.deepEqual([[...seen], count.value], [['post'], 1])
+})
+
 test('tells keys apart when they differ only in their type', (t) => {
   const keys = [true, 'true', false, 'false', null, 'null', 1, '1', 0.5, '0.5', '', 0]
   const { posts } = start((i) => ({ key: keys[i % keys.length] ?? null }), undefined, 10 * keys.length)
