@@ -100,6 +100,14 @@ export class Bench {
     return this.measure(Array.from({ length: this.runs }, () => subjects), unit, measure)
   }
 
+  /** Ends a process after the current measurement, when the machine's load has been read. */
+  async own<One extends Process>(one: One): Promise<One> {
+    this.processes.add(one)
+    if (!this.isClosed) return one
+    await this.end()
+    throw new Error('the row was cut')
+  }
+
   /** Ends all processes, also those that a row still starts after it was cut. */
   close(): Promise<void> {
     this.isClosed = true
@@ -132,13 +140,6 @@ export class Bench {
       await this.end()
     }
     return { figures, notes: [...failed.values()] }
-  }
-
-  private async own<One extends Process>(one: One): Promise<One> {
-    this.processes.add(one)
-    if (!this.isClosed) return one
-    await this.end()
-    throw new Error('the row was cut')
   }
 
   private async end(): Promise<void> {

@@ -36,6 +36,7 @@ export function inChromium(bench: Bench, subjects: string[]): string[] {
 
 /** Runs `use` with a new browser. The site gets a temporary folder. `weigh` gives the bytes of the page's heap. */
 export async function browse<Result>(
+  bench: Bench,
   siteIn: (folder: string) => Promise<Site>,
   use: (visit: Visit, weigh: () => Promise<number>) => Promise<Result>
 ): Promise<Result> {
@@ -65,10 +66,15 @@ export async function browse<Result>(
     const visit = await visitsOf(page, `http://${host}:${(server.address() as AddressInfo).port}/`)
     return await use(visit, () => heapBytesOf(page))
   } finally {
-    await browser?.close()
-    server.close()
-    await site?.close()
-    rmSync(folder, { recursive: true, force: true })
+    // A browser that closes leaves processes without a parent, whose CPU would count as that of other programs.
+    await bench.own({
+      end: async () => {
+        await browser?.close()
+        server.close()
+        await site?.close()
+        rmSync(folder, { recursive: true, force: true })
+      }
+    })
   }
 }
 

@@ -34,7 +34,7 @@ export async function device(bench: Bench): Promise<Outcome> {
   const few = '10 groups'
   const many = `${bench.size(100, 20)} groups`
   const { figures, notes } = await bench.interleaved(inChromium(bench, [few, many]), '', (subject) => {
-    return browse(siteIn, (visit) => measure(visit, Number.parseInt(subject)))
+    return browse(bench, siteIn, (visit) => measure(visit, Number.parseInt(subject)))
   })
   const verdicts = [
     ...plain(`groups loaded of ${many}`, figures.get(`${many}: groups loaded`), atMost(1)),

@@ -23,7 +23,7 @@ export async function join(bench: Bench): Promise<Outcome> {
   const ours = ['a group', 'a room']
   const subjects = bench.canRun('yjs', 'y-indexeddb') ? [...ours, 'yjs'] : ours
   const { figures, notes } = await bench.interleaved(inChromium(bench, subjects), 'ms', (subject) => {
-    return browse((folder) => sites[subject as keyof typeof sites](chat, folder), (visit) => measure(visit, count))
+    return browse(bench, (folder) => sites[subject as keyof typeof sites](chat, folder), (visit) => measure(visit, count))
   })
   const verdicts = steps.flatMap((step) => {
     const target = step === 'first screen' ? atMost(0.33) : null

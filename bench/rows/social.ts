@@ -107,7 +107,7 @@ class Size {
   measurePage(): Promise<Measured> {
     return this.interleaved(['a page'], this.isSmall ? 3 : 1, async () => {
       const pub = await (await this.fork('ours')).do('listen')
-      return measurePage(pub, this.threads.get('ours')?.[0] as Thread)
+      return measurePage(this.bench, pub, this.threads.get('ours')?.[0] as Thread)
     })
   }
 

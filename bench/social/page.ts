@@ -2,6 +2,7 @@
  * Measures a page in Chromium that fetches the network of the row `social`, and reloads it offline.
  */
 import { fileURLToPath } from 'node:url'
+import type { Bench } from '../bench.js'
 import { browse } from '../browser.js'
 import { root } from '../built.js'
 import { screen, type Thread } from './network.js'
@@ -60,10 +61,10 @@ function scriptOf(pub: Pub): string {
 }
 
 /** Measures three visits. The last one opens the thread and a hashtag, and builds their indexes. */
-export function measurePage(pub: Pub, thread: Thread): Promise<Record<string, number>> {
+export function measurePage(bench: Bench, pub: Pub, thread: Thread): Promise<Record<string, number>> {
   const script = scriptOf(pub)
   const site = { script, accept: () => {}, close: () => {} } // The page dials the pub itself.
-  return browse(() => Promise.resolve(site), async (visit, weigh) => {
+  return browse(bench, () => Promise.resolve(site), async (visit, weigh) => {
     const synced = await visit('sync()')
     const reloaded = await visit('reload()')
     const figures = { 'a first sync, ms': synced.cpuMs, 'a reload, ms': reloaded.cpuMs }
