@@ -117,8 +117,9 @@ export class LostWrites {
   disconnecting(name: string): void {
     const { sessions } = this.core.replica
     if (this.#isKept([sessions.bestGone, ...[...sessions].map(({ peer }) => peer), ...sessions.absent.values()])) return
-    const [session] = sessions.with(name)
-    remember(this.#unreached, name, session === undefined ? this.#sent.get(name) ?? 'all' : sentBy(session))
+    // Another stream to that peer may only receive, which says nothing about this one.
+    const sent = [...sessions.with(name).map(sentBy), this.#sent.get(name)].find((one) => one !== 'none')
+    remember(this.#unreached, name, sent ?? 'all')
   }
 
   /** Call when the program says that it no longer waits for a host. */

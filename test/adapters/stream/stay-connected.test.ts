@@ -301,6 +301,22 @@ test('reports only writes that the server may read as lost at the stop', async (
   }
 })
 
+test('reports a lost write at the stop when another link to the server only receives', async (t) => {
+  for (const isAbsent of [false, true]) {
+    const pair = new Pair(t)
+    pair.connect({ send: false, onBackoff: () => {} })
+    await pair.pass(1_000)
+    if (isAbsent) await pair.kill()
+    const stop = pair.connect({ host: 'server', onBackoff: () => {} })
+    await pair.pass(1_000)
+    pair.client.counter('calls').increment()
+    stop()
+    await pair.pass(1_000)
+    await pair.isDone(pair.client.close(), 20_000)
+    t.equal(pair.warnings.filter((text) => /may be lost/.test(text)).length, 1)
+  }
+})
+
 test('blames the pipeline when pipe never reads the connection', async (t) => {
   const pair = new Pair(t)
   pair.connect({ pipe: () => {} })
