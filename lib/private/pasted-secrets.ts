@@ -41,7 +41,8 @@ export function readingsOf(given: unknown): string[] {
   const length = keyDigits + checkDigits
   const spaced = unformatted(text)
   const readings = ['-', '--', '---'].flatMap((hyphens) => {
-    const found = spaced.replace(/[–—]/g, hyphens).matchAll(/s ?e ?c ?r ?e ?t ?1 ?-(?=((?: ?[\w-]){46,49})([a-z\d]?))/gi)
+    const found = spaced.replace(/[\u2013\u2014]/g, hyphens)
+      .matchAll(/s ?e ?c ?r ?e ?t ?1 ?-(?=((?: ?[\w-]){46,49})([a-z\d]?))/gi)
     return [...found].flatMap(([, digits = '', excess]) => {
       // Markdown leaves the last underscores out of a link.
       const completed = digits.replace(/ .*/, '').padEnd(length, '_')
