@@ -1,18 +1,17 @@
 /**
- * Compares today's program with each released one: flags and their environment variables, output and exit codes of commands, HTTP routes and metrics.
- * The answers of a release are recorded in test/release/program-VERSION.json. To record them:
+ * Compares today's program with the released ones: flags and their environment variables, output and exit codes of commands, HTTP routes and metrics.
+ * program-released.json has the answers of the latest release, which contain those of all earlier ones. To record them:
  *
- *     RELEASED=0.3.0 node --import tsx test/release/released-program.test.ts
+ *     RELEASED=<version> node --import tsx test/release/released-program.test.ts
  */
 import { spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
 import test, { type Test } from 'tape'
 import { program } from '../support/built.js'
 import { deadlineMs, eventually } from '../support/deadline.js'
 import { freePort } from '../support/loopback.js'
-import { openRelease, versions, type Ran, type Version } from '../support/released.js'
+import { openRelease, versions, type Ran } from '../support/released.js'
 import { inThread } from '../support/thread.js'
 import { scratchFolder } from '../support/scratch.js'
 
@@ -26,7 +25,8 @@ type Said = {
 }
 type Request = [method: string, path: string, body?: unknown]
 
-const fileOf = (version: Version): string => fileURLToPath(new URL(`program-${version}.json`, import.meta.url))
+const recording = new URL('program-released.json', import.meta.url)
+const recorded = (): Said => JSON.parse(readFileSync(recording, 'utf8')) as Said
 /** How many sorts of events each of the streams begins with. */
 const sorts = 2
 const groups = [
@@ -375,10 +375,12 @@ async function ask(t: Test, path: string): Promise<Said> {
 
 // Only the latest release can be recorded, because earlier ones lack the newer commands.
 for (const version of versions.slice(-1).filter((one) => one === process.env['RELEASED'])) {
-  test(`records the answers of the program of ${version}`, async (t) => {
+  test(`records the answers of the program of ${version}, which contain the earlier ones`, async (t) => {
     const { project, why } = openRelease(version)
     if (project === null) return t.fail(why)
-    writeFileSync(fileOf(version), `${JSON.stringify(await ask(t, project.path('dist/cli/pull-gossip.js')), null, 1)}\n`)
+    const said = await ask(t, project.path('dist/cli/pull-gossip.js'))
+    compare(t, recorded(), said)
+    writeFileSync(recording, `${JSON.stringify(said, null, 1)}\n`)
   })
 }
 
@@ -411,9 +413,5 @@ function compare(t: Test, before: Said, now: Said): void {
 }
 
 test('the program has each flag, answer, exit code and metric that a released one has', async (t) => {
-  const now = await ask(t, program)
-  for (const version of versions) {
-    t.comment(`compared with ${version}`)
-    compare(t, JSON.parse(readFileSync(fileOf(version), 'utf8')) as Said, now)
-  }
+  compare(t, recorded(), await ask(t, program))
 })
