@@ -29,36 +29,6 @@ const recording = new URL('program-released.json', import.meta.url)
 const recorded = (): Said => JSON.parse(readFileSync(recording, 'utf8')) as Said
 /** How many sorts of events each of the streams begins with. */
 const sorts = 2
-const groups = [
-  'host',
-  'counter incr',
-  'counter decr',
-  'counter get',
-  'register set',
-  'register get',
-  'register clear',
-  'set add',
-  'set rm',
-  'set has',
-  'set ls',
-  'set clear',
-  'names',
-  'peers',
-  'stats',
-  'health',
-  'explain',
-  'watch',
-  'emit',
-  'listen',
-  'count',
-  'journal check',
-  'journal export',
-  'journal import',
-  'demo',
-  'sim',
-  'bench',
-  'decode'
-]
 
 /** Commands in their order; % stands for a folder with files, and every command asks the host alpha. */
 const commands = `
@@ -132,21 +102,8 @@ const requests: Request[] = [
   ['GET', '/counters/a%2Fb']
 ]
 
-/** What 0.2.0 and 0.3.0 added. It is asked last, so that it does not change the earlier answers. */
+/** What 0.2.0 and 0.3.0 added. It is asked later, so that it does not change the earlier answers. */
 const newer = {
-  groups: [
-    'budget grant',
-    'budget spend',
-    'budget get',
-    'budget reclaim',
-    'budget ls',
-    'window add',
-    'window get',
-    'distinct add',
-    'distinct get',
-    'members ls',
-    'members rm'
-  ],
   commands: `
 budget grant ann 10
 budget spend ann 4
@@ -184,6 +141,32 @@ members rm beta
   ] as Request[]
 }
 
+/** These come after all requests, for the same reason. Add further commands at the end. */
+const lastCommands = `
+budget reclaim ann --json
+expiring-counter incr logins 3 --expire-in 1h
+expiring-counter decr logins --expire-in 1h --json
+expiring-counter get logins --json
+expiring-counter clear logins
+expiring-register set banner soon --text --expire-in 1h
+expiring-register get banner --json
+expiring-register clear banner
+expiring-register get banner
+delete jobs --json
+delete --prefix http/ --kind counter
+journal backup %/journal --to %/backup
+journal renew %/backup --to %/renewed --json
+journal copy %/backup %/copy
+journal upgrade %/backup
+identity %/secret --json
+token issue ann --journal %/rooms --json
+token quota ann --rooms-max 3 --journal %/rooms --json
+token list --journal %/rooms --json
+group reassign nowhere ann --journal %/rooms
+group delete nowhere --journal %/rooms
+token withdraw ann --journal %/rooms --json
+`.trim().split('\n')
+
 /** Streams of server-sent events, of which the old ones are read. */
 const streams = ['/events?old=1&names=hits&kind=counter', '/events?names=calls&old=1', '/bus?old=1&names=dep*']
 const watched = ['watch calls --old --json --kind counter', 'listen --old --json']
@@ -195,7 +178,7 @@ function shape(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(shape)
   if (typeof value !== 'object' || value === null) return value
   const varying =
-    /^(at|since|message|rttMs|.*[bB]ytes.*|recv.*|sent.*|changesIn|changesOut|lag|rounds|audits|differences|mended|duplicates|paced|uptime.*|id|pid|life|records|entries|seq|cells|version)$/
+    /^(at|since|message|rttMs|.*[bB]ytes.*|recv.*|sent.*|changesIn|changesOut|lag|rounds|audits|differences|mended|duplicates|paced|uptime.*|id|pid|life|records|entries|seq|cells|cellsBefore|version|identity|token)$/
   return Object.fromEntries(
     Object.entries(value).map(([key, one]) => [key, varying.test(key) && !Array.isArray(one) ? typeof one : shape(one)])
   )
@@ -223,6 +206,17 @@ function metricsOf(text: string): string[] {
     const [, labels = ''] = new RegExp(`^${name}\\{(.*)\\} `, 'm').exec(text) ?? []
     return `${name} ${type} ${[...labels.matchAll(/(\w+)="/g)].map(([, label]) => label).sort().join()}`.trim()
   }).sort()
+}
+
+/** The flags and environment variables of every command that the help lists. */
+async function flagsOf(run: (args: string[]) => Promise<Ran>, command: string[] = []): Promise<Said['flags']> {
+  const { out } = await run([...command, '--help'])
+  const found = (pattern: RegExp): string[] => [...out.match(pattern) ?? []]
+  if (!/^Usage: .*\[command\]$/m.test(out))
+    return { [command.join(' ')]: found(/(?<=^ {2}(-\w, )?)--[a-z-]+|PULL_GOSSIP_\w+(?=\))/gm).sort() }
+  const flags: Said['flags'] = {}
+  for (const name of found(/(?<=^ {2})(?!help )[a-z][a-z-]*/gm)) Object.assign(flags, await flagsOf(run, [...command, name]))
+  return flags
 }
 
 /** Starts alpha with flags and beta with environment variables. Then sends alpha all commands and requests. */
@@ -346,12 +340,7 @@ async function ask(t: Test, path: string): Promise<Said> {
   const said: Said = { flags: {}, commands: {}, requests: {}, streams: {}, metrics: [] }
   const run = (args: string[]): Promise<Ran> =>
     inThread(path, { args, env: { ...env, PULL_GOSSIP_SOCKET: `${folder}/alpha.sock` } })
-  for (const group of [...groups, ...newer.groups]) {
-    const { out } = await run([...group.split(' '), '--help'])
-    said.flags[group] = [...out.matchAll(/^ +(?:-\w, )?(--[a-z-]+)|(PULL_GOSSIP_\w+)\)/gm)].map(([, flag, twin]) =>
-      flag ?? twin ?? ''
-    ).sort()
-  }
+  said.flags = await flagsOf(run)
   const record = async (command: string): Promise<void> => {
     const { code, out } = await run(command.replaceAll('%', folder).split(' '))
     said.commands[command] = { code, out: shapeOf(out) }
@@ -370,6 +359,7 @@ async function ask(t: Test, path: string): Promise<Said> {
   for (const request of newer.requests) said.requests[JSON.stringify(request)] = await call(request)
   const metrics = await fetch(`http://127.0.0.1:${http}/metrics`, { headers: { authorization: 'Bearer token' } })
   said.metrics = metricsOf(await metrics.text())
+  for (const command of lastCommands) await record(command)
   return said
 }
 
