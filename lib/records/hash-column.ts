@@ -1,21 +1,16 @@
 /**
  * Keeps the keys of one field as hashes, from the last row to the first. A row has one entry for each key.
  *
- * An entry is no object, and takes about 18 bytes. Finding a hash scans the chunks whose Bloom filter allows it.
+ * An entry is no object, and takes about 20 bytes. Finding a hash costs its entries, and one lookup in each chunk.
  */
 import { countBefore } from '../base/binary-search.js'
 import { SortedKeys } from './sorted-keys.js'
 
-const chunkEntriesMax = 512
+/** A larger chunk makes a change slower, and a smaller one makes a view slower. Positions must fit 15 bits. */
+const chunkEntriesMax = 4_096
 
-/** A chunk gets its filter when it has more entries than this, so that a short list needs none. */
-const unfilteredMax = 64
-
-/** A filter has 2 ** 13 bits, which is 16 for each entry of a full chunk. */
-const slotBits = 13
-
-/** `keys` are sort keys, in descending order. `filter` has a bit for each hash, and perhaps for removed ones. */
-type Chunk = { readonly keys: string[]; readonly hashes: number[]; filter: Uint8Array | null }
+/** `keys` are sort keys, in descending order. A change drops `chains`, and `find` makes them again. */
+type Chunk = { readonly keys: string[]; readonly hashes: number[]; chains: Int16Array | null }
 
 export class HashColumn {
   /** The number of entries. */
@@ -25,11 +20,10 @@ export class HashColumn {
 
   /** The sort keys of the rows with a hash. */
   find(hash: number): SortedKeys {
-    const slot = slotOf(hash)
+    const spread = spreadOf(hash)
     const found: string[][] = []
     for (let i = this.#chunks.length - 1; i >= 0; i -= 1) {
-      const chunk = this.#chunks[i] as Chunk
-      const keys = chunk.filter === null || isMarked(chunk.filter, slot) ? keysIn(chunk, hash) : null
+      const keys = keysIn(this.#chunks[i] as Chunk, hash, spread)
       if (keys !== null) found.push(keys)
     }
     return new SortedKeys(found)
@@ -37,29 +31,40 @@ export class HashColumn {
 
   /** Adds an entry whose sort key is not above any other. */
   push(key: string, hash: number): void {
-    if ((this.#chunks.at(-1)?.keys.length ?? Infinity) >= chunkEntriesMax)
-      this.#chunks.push({ keys: [], hashes: [], filter: null })
+    // The first chunks are small. Otherwise V8 has not seen this branch, and compiles the build twice.
+    if ((this.#chunks.at(-1)?.keys.length ?? Infinity) >= Math.min(chunkEntriesMax, 64 + (this.size >> 1)))
+      this.#chunks.push({ keys: [], hashes: [], chains: null })
     const last = this.#chunks.at(-1) as Chunk
     this.size += 1
     last.keys.push(key)
     last.hashes.push(hash)
-    noteAdded(last, hash)
+    last.chains = null
   }
 
-  add(key: string, hash: number): void {
+  /** Gives a row these hashes, and returns its former ones. Most edits change none, and keep their chunk's chains. */
+  replace(key: string, hashes: number[]): number[] {
+    const { chunk, at } = this.#placeOf(key)
+    const hasAll = hashes.every((hash, i) => chunk?.keys[at + i] === key && chunk.hashes[at + i] === hash)
+    // At the end of a chunk, the row may go on in the next.
+    if (hasAll && (chunk?.keys[at + hashes.length] ?? key) !== key) return hashes
+    const removed = this.#remove(key)
+    for (const hash of [...hashes].reverse()) this.#add(key, hash)
+    return removed
+  }
+
+  #add(key: string, hash: number): void {
     const { chunkIndex, chunk, at } = this.#placeOf(key)
     if (chunk === undefined) return this.push(key, hash)
     this.size += 1
     chunk.keys.splice(at, 0, key)
     chunk.hashes.splice(at, 0, hash)
-    noteAdded(chunk, hash)
+    chunk.chains = null
     if (chunk.keys.length <= chunkEntriesMax) return
     const half = chunkEntriesMax / 2
     this.#chunks.splice(chunkIndex, 1, partOf(chunk, 0, half), partOf(chunk, half, Infinity))
   }
 
-  /** Removes the entries of a row, and returns their hashes. */
-  remove(key: string): number[] {
+  #remove(key: string): number[] {
     const removed: number[] = []
     for (;;) {
       const { chunkIndex, chunk, at } = this.#placeOf(key)
@@ -68,6 +73,7 @@ export class HashColumn {
       this.size -= 1
       chunk.keys.splice(at, 1)
       removed.push(...chunk.hashes.splice(at, 1))
+      chunk.chains = null
     }
   }
 
@@ -80,42 +86,36 @@ export class HashColumn {
 }
 
 /** The sort keys of a chunk's entries with a hash, in ascending order; null if there is none. */
-function keysIn({ keys, hashes }: Chunk, hash: number): string[] | null {
-  let at = hashes.indexOf(hash)
-  if (at < 0) return null
-  const found: string[] = []
-  // `indexOf` skips other hashes faster than a loop, but a call for each of many equal neighbours is slow.
-  for (; at >= 0; at = hashes.indexOf(hash, at)) {
-    for (; at < hashes.length && hashes[at] === hash; at += 1) found.push(keys[at] as string)
+function keysIn(chunk: Chunk, hash: number, spread: number): string[] | null {
+  const { keys, hashes } = chunk
+  const chains = chunk.chains ??= chainsOf(hashes)
+  let found: string[] | null = null
+  for (let at = chains[slotOf(spread, hashes.length)] as number; at >= 0; at = chains[at] as number) {
+    if (hashes[at] === hash) (found ??= []).push(keys[at] as string)
   }
-  return found.reverse()
+  return found
 }
 
 function partOf({ keys, hashes }: Chunk, from: number, to: number): Chunk {
-  const part = hashes.slice(from, to)
-  return { keys: keys.slice(from, to), hashes: part, filter: filterOf(part) }
+  return { keys: keys.slice(from, to), hashes: hashes.slice(from, to), chains: null }
 }
 
-function noteAdded(chunk: Chunk, hash: number): void {
-  if (chunk.filter !== null) mark(chunk.filter, slotOf(hash))
-  else if (chunk.hashes.length > unfilteredMax) chunk.filter = filterOf(chunk.hashes)
+/** A hash table. Its second half has the last entry of each slot, and its first half the entry before each entry, or -1. */
+function chainsOf(hashes: readonly number[]): Int16Array {
+  const chains = new Int16Array(2 * hashes.length).fill(-1)
+  for (let at = 0; at < hashes.length; at += 1) {
+    const slot = slotOf(spreadOf(hashes[at] as number), hashes.length)
+    chains[at] = chains[slot] as number
+    chains[slot] = at
+  }
+  return chains
 }
 
-function filterOf(hashes: readonly number[]): Uint8Array {
-  const filter = new Uint8Array(2 ** slotBits / 8)
-  for (const hash of hashes) mark(filter, slotOf(hash))
-  return filter
+/** Mixes a hash into 16 bits. A number is its own hash, so this spreads fractions, and round ones such as days in ms. */
+function spreadOf(hash: number): number {
+  return Math.imul(hash ^ (hash * 1_021), 0x9e3779b1) >>> 16
 }
 
-/** A hash's bit in a filter. A number is its own hash, so this spreads fractions, and round ones such as days in ms. */
-function slotOf(hash: number): number {
-  return Math.imul(hash ^ (hash * 1_021), 0x9e3779b1) >>> (32 - slotBits)
-}
-
-function mark(filter: Uint8Array, slot: number): void {
-  filter[slot >> 3] = (filter[slot >> 3] as number) | (1 << (slot & 7))
-}
-
-function isMarked(filter: Uint8Array, slot: number): boolean {
-  return ((filter[slot >> 3] as number) & (1 << (slot & 7))) !== 0
+function slotOf(spread: number, entries: number): number {
+  return entries + (spread * entries >> 16)
 }

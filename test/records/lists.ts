@@ -27,9 +27,14 @@ export function holdsText(store: Store, text: string): boolean {
 /** A list with so many rows is searched while its index is built. */
 export const longRows = 2_100
 
+/** The ID that `fill` gives to a row. */
+export function idOf(i: number): string {
+  return `${String(i).padStart(29, '0')}1`
+}
+
 /** Writes rows as a restart would find them: no list has seen them. */
 export function fill(store: Store, prefix: string, count: number, rowOf: (i: number) => Json): void {
-  for (let i = 0; i < count; i += 1) store.register(`${prefix}${String(i).padStart(29, '0')}1`).write(rowOf(i))
+  for (let i = 0; i < count; i += 1) store.register(prefix + idOf(i)).write(rowOf(i))
 }
 
 /** A schema that accepts all rows, and counts them. */
