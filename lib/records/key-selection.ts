@@ -5,7 +5,7 @@ import type { Work } from '../base/slices.js'
 import type { FieldHasher } from './field-hasher.js'
 import { afterAll, type IndexBuild } from './index-build.js'
 import { noKey, RowSelection, type FieldKey, type Finder } from './row-selection.js'
-import { SortedKeys } from './sorted-keys.js'
+import { SortedKeys, type Keys } from './sorted-keys.js'
 
 /** A search gives up if more than this part of the rows are hits. The build soon fills a window of such a key. */
 const hitShareMax = 1 / 8
@@ -74,6 +74,12 @@ export class KeySelection extends RowSelection {
     if (!this.found.has(key)) return
     this.found.delete(key)
     this.touch(key)
+  }
+
+  /** Removes all other rows. The selection must have each of `keys`. */
+  keepOnly(keys: Keys): void {
+    if (keys.size === this.found.size) return
+    for (const key of [...this.found.fromLast()]) if (!keys.has(key)) this.removeChanged(key)
   }
 
   /** The list's scan or the build has ended. */

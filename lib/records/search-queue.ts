@@ -52,9 +52,9 @@ export class SearchQueue {
     if (work !== undefined) atOnce(work)
   }
 
-  /** Call it when the index is complete and has taken all changes, and so has all that searches have found. */
+  /** Call it when the index is complete, and has each row that a selection has. */
   forgetSearched(): void {
-    if (this.searched.length > 0) this.searched = []
+    this.searched = []
   }
 
   *#run(selection: KeySelection): Work {

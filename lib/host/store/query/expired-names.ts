@@ -24,7 +24,7 @@ export function removeExpired(store: BasicStore): Promise<void> {
   const catalog = catalogOf(store)
   const removals = byCatalog.get(catalog) ?? { running: null, nextAt: -Infinity }
   byCatalog.set(catalog, removals)
-  if (removals.running === null && time.now() >= removals.nextAt && catalog.feed.checkExpiry()) {
+  if (removals.running === null && time.now() >= removals.nextAt && replica.lifetimes.checkExpiry()) {
     const due = replica.lifetimes.deadlines.dueAt(replica.clock())
     removals.nextAt = time.now() + Math.floor(due.length / deadlinesPerMs)
     removals.running = catalog.slicer.run(touch(catalog.feed, due)).finally(() => removals.running = null)

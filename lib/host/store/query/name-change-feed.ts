@@ -53,17 +53,6 @@ export class NameChangeFeed implements LogWatcher {
     this.time.soon(this.#endTurn)
   }
 
-  /**
-   * Returns whether names may have expired that were not touched yet, and then wakes the sweep. Its
-   * timer is up to a minute late after the clock has jumped.
-   */
-  checkExpiry(): boolean {
-    const { lifetimes, clock } = this.replica
-    if (lifetimes.nextAt === Infinity || lifetimes.nextAt > clock()) return false
-    lifetimes.onSooner?.()
-    return true
-  }
-
   /** Brings all readers up to date. A marker is passed on as its deleted name. */
   flush(): void {
     const touched = this.#touched

@@ -82,7 +82,7 @@ export class IndexSource implements RowSource {
       index.waiting.add(this.#wake)
       if (!index.cover(selection.prefix)) return null
     }
-    if (!feed.checkExpiry() && this.#last?.version === feed.version) return this.#last.rows
+    if (!this.store.replica.lifetimes.checkExpiry() && this.#last?.version === feed.version) return this.#last.rows
     const rows = this.#isPruning ? null : this.#page()
     if (rows === null) return null
     this.#end = rows[selection.limit] ?? null
