@@ -2,8 +2,12 @@
  * Plays random histories of records on each sort of store.
  */
 import test from 'tape'
-import { knownSeeds, seedsOf, toldOf } from '../sim/seeds.js'
+import { Lifetimes } from '../../lib/protocol/replica/lifetime.js'
+import { plant, replacerOf } from '../sim/plant.js'
+import { knownSeeds, seedsOf, testOnce, toldOf } from '../sim/seeds.js'
+import { method } from '../sim/spot.js'
 import { slow } from '../support/slow.js'
+import { playExpiryHistory } from './expiry-history.js'
 import { playHistory, type Setting } from './history.js'
 import { day } from './lists.js'
 
@@ -29,3 +33,23 @@ for (const setting of settings) {
     t.deepEqual(faults, [], toldOf(seeds))
   })
 }
+
+test('shows exactly the unexpired rows of a long list when the clock jumps both ways', slow, async (t) => {
+  const seeds = seedsOf(200)
+  const faults: string[] = []
+  for (const seed of seeds) {
+    await playExpiryHistory(seed).catch((error: unknown) => faults.push(`SEED=${seed}: ${String(error).split('\n')[0]}`))
+  }
+  t.deepEqual(faults, [], toldOf(seeds))
+})
+
+testOnce('finds the planted bug that a corrected clock reports only the names that a sweep has seen expired', slow, async (t) => {
+  const replace = replacerOf({ review: method(Lifetimes, (it) => it.reviewEnded) })
+  t.teardown(plant([replace('review', (real) =>
+    function(_from, to) {
+      real.call(this, to, to)
+    })]))
+  let isFound = false
+  for (let seed = 1; seed <= 50 && !isFound; seed += 1) isFound = await playExpiryHistory(seed).then(() => false, () => true)
+  t.ok(isFound)
+})
