@@ -13,7 +13,7 @@
  * nor grow the set of causes.
  */
 import { isGossipError, type GossipError, type SessionError } from './errors.js'
-import { closedAtOnce, failedStage, noConnection, noWebSocket, rowOf } from './connection-failures.js'
+import { closedSoon, failedStage, noConnection, noWebSocket, rowOf } from './connection-failures.js'
 import { warnOnce } from './warn.js'
 
 /** These dials take about 30 s, which gives a server time to start. */
@@ -68,11 +68,11 @@ export function warnOfFailure(error: SessionError, warning: Warning): void {
 
 /**
  * Like `warnOfFailure`, with rule 4. `failures` counts the failed dials in a row, and `error` is
- * null if the other end just closed the connection.
+ * null if the connection was closed normally after the peer's hello.
  */
 export function warnOfDial(error: SessionError | null, failures: number, warning: Warning): void {
   if (error !== null && !mayPass(error)) warnOfFailure(error, warning)
-  else if (failures === quietDialsMax) warnOfCause(error === null ? closedAtOnce() : explained(error), warning)
+  else if (failures === quietDialsMax) warnOfCause(error === null ? closedSoon() : explained(error), warning)
 }
 
 /** Whether an error has the code of a connection that broke, fell silent or was never made. */

@@ -5,11 +5,11 @@ import { once } from 'node:events'
 import net from 'node:net'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
-import { WebSocket } from 'ws'
+import { WebSocket, WebSocketServer } from 'ws'
 import { createStore, type Store } from '../../index.js'
 import { createNode as createSmallNode } from '../../lib/entries/browser.js'
 import { createRooms } from '../../lib/entries/rooms.js'
-import { connectionOf, replicate, type AnyStream } from '../../lib/entries/stream.js'
+import { connectionOf, replicate, stayConnected, type AnyStream } from '../../lib/entries/stream.js'
 import { served } from '../support/chromium.js'
 import { Clock } from '../support/clock.js'
 import { next, nodeOf, until } from '../support/nodes.js'
@@ -177,4 +177,23 @@ test('names a frozen process first, at both ends, when a server reads its connec
   clock.run(100)
   t.deepEqual(warnings.map((text) => /frozen|codec/.exec(text)?.[0]), ['frozen', 'frozen'])
   t.end()
+})
+
+test('says not to wait for open when a dial that does so has missed the hello', async (t) => {
+  for (const key of [undefined, 'sixteen bytes or more']) {
+    const warnings = warningsOf(t)
+    const [hub, worker] = [createStore({ host: 'hub', key }), createStore({ host: 'worker', key })]
+    const server = new WebSocketServer({ host, port: 0 }).on('connection', (socket) => replicate(hub, socket, { onEnd() {} }))
+    await once(server, 'listening')
+    stayConnected(worker, async () => {
+      const socket = new WebSocket(`ws://${host}:${(server.address() as net.AddressInfo).port}`)
+      // The hello is lost only if it arrives together with `open`. This makes that certain.
+      await Promise.all([once(socket, 'open'), once(socket, 'message')])
+      return socket
+    })
+    await until('a warning', () => warnings.length > 0)
+    t.match(warnings.join(), /without waiting for.*open/)
+    server.close()
+    await Promise.all([hub.close(), worker.close()])
+  }
 })

@@ -7,6 +7,7 @@ import {
   failedTls,
   noConnection,
   noHello,
+  rejectedDial,
   reusedCarrier,
   rowOf,
   silentServer,
@@ -49,10 +50,19 @@ export async function dialled(dial: OwnDial, signal: AbortSignal): Promise<Conne
       if (signal.aborted) connection.destroy()
       resolve(connection)
     }
-    const fail = (cause: unknown): void => reject(isGossipError(cause) ? cause : noConnection({ why: textOf(cause), cause }))
+    const fail = (cause: unknown): void => reject(isGossipError(cause) ? cause : rejectionOf(cause))
     signal.addEventListener('abort', () => reject(signal.reason))
     opening.then(open, fail).catch(reject)
   })
+}
+
+/**
+ * Explains why the promise of `dial` has rejected. The language's own errors come from the user's
+ * code, and not from a socket. They may still pass, as the TypeError of a `fetch` does.
+ */
+function rejectionOf(cause: unknown): Error {
+  const isFromCode = [ReferenceError, TypeError, SyntaxError, RangeError].some((sort) => cause instanceof sort)
+  return (isFromCode ? rejectedDial : noConnection)({ why: textOf(cause), cause })
 }
 
 /** One connection and its stream. It watches the bytes that arrive, because the user's codec hides them. */

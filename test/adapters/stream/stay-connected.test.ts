@@ -147,6 +147,37 @@ test("warns immediately, and dials again, when the user's code fails", async (t)
   }
 })
 
+test('blames an async dial for a bug in it, and the server only for other rejections', async (t) => {
+  for (const Sort of [ReferenceError, TypeError, SyntaxError, RangeError, Error]) {
+    const [pair, cause] = [new Pair(t), new Sort('boom')]
+    const seen = new Set<unknown>()
+    const dial = (): Promise<never> => Promise.reject(cause)
+    stayConnected(pair.client, dial)
+    stayConnected(pair.server, dial, { onBackoff: ({ error }) => seen.add(error?.code).add(error?.cause) })
+    await pair.pass(100)
+    t.deepEqual(pair.warnings, [], 'it may pass, as the TypeError of a fetch does')
+    await pair.pass(100_000)
+    const blamed = pair.warnings.map((text) => [/function dial.*boom/.test(text), /server is running/.test(text)])
+    t.deepEqual(blamed, [[Sort !== Error, Sort === Error]], Sort.name)
+    t.deepEqual([...seen], ['ERR_RESET', cause])
+  }
+})
+
+test('blames a missing hello only if there was none, when one connection after another closes', async (t) => {
+  for (const hasHello of [true, false]) {
+    const pair = new Pair(t)
+    pair.client.counter('calls').increment()
+    stayConnected(pair.client, () => {
+      const [near, far] = joined()
+      pair.clock.after(2_000, hasHello ? replicate(pair.server, far) : () => far.sink(pull.empty()))
+      return near
+    })
+    await pair.pass(100_000)
+    t.equal(callsOf(pair.server), hasHello ? 1 : 0)
+    t.deepEqual(pair.warnings.map((text) => /hello|TLS|codec/.test(text)), [!hasHello])
+  }
+})
+
 test('names the codec in one warning, however a connection with another codec ends', async (t) => {
   const pair = new Pair(t)
   const answers = ['not JSON\n\n', 'no end of a frame', 'cut'].map((text) => Buffer.from(text))
