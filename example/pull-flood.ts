@@ -31,6 +31,6 @@ alpha.append({ from: 'alpha' })
 beta.append({ from: 'beta' })
 await Promise.all([alpha.settled({ peers: 1, timeoutMs: 10_000 }), beta.settled({ peers: 1, timeoutMs: 10_000 })])
 
+server.close(() => console.log('closed'))
 await beta.close()
 await alpha.close()
-server.close(() => console.log('closed'))

@@ -72,4 +72,10 @@ new WebSocketServer({ server, path: '/rooms', maxPayload: 1 << 20 }).on('connect
 await once(server.listen(port, address), 'listening')
 console.log(`open http://${address.includes(':') ? `[${address}]` : address}:${server.address().port}`)
 
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => pub.close().then(() => process.exit()))
+for (const signal of ['SIGINT', 'SIGTERM']) {
+  process.on(signal, async () => {
+    server.close()
+    await pub.close()
+    process.exit()
+  })
+}

@@ -85,5 +85,6 @@ server.listen(Number(port), '127.0.0.1', () => console.log(`open ${origin}/login
 process.once('SIGINT', stop).once('SIGTERM', stop)
 
 function stop(): void {
+  server.close()
   void site.close().then(() => process.exit())
 }
