@@ -135,7 +135,7 @@ test('becomes coherent after a scale-down when the balancer first leads to this 
 })
 
 /** Lets replica "new" meet "old" through their balancer. Then "old" goes, and the balancer leads only to "new". */
-async function deployed(how: 'closes' | 'crashes', options: HostOptions = {}): Promise<Fleet> {
+async function deployed(how: 'closes' | 'crashes' | 'loses power', options: HostOptions = {}): Promise<Fleet> {
   const fleet = new Fleet(1, {})
   let backend = 1
   fleet.balancers.set(front, () => uriOf(backend))
@@ -144,7 +144,7 @@ async function deployed(how: 'closes' | 'crashes', options: HostOptions = {}): P
   await fleet.run(60_000)
   backend = 2
   if (how === 'closes') void fleet.node('old').close()
-  else fleet.crash('old')
+  else fleet.crash('old', how === 'crashes' ? 'kill' : 'power')
   await fleet.run(1_000)
   return fleet
 }
@@ -162,6 +162,15 @@ for (const how of ['closes', 'crashes'] as const) {
     t.deepEqual(fleet.node('new').peers().map(({ host }) => host), ['later'])
   })
 }
+
+test('stops waiting within four minutes when the only other replica loses power', async (t) => {
+  const fleet = await deployed('loses power')
+  const { store } = fleet.node('new')
+  await fleet.run(30_000)
+  t.equal(store.coherent, false)
+  await fleet.run(209_000)
+  t.equal(store.coherent, true)
+})
 
 test('dials a balancer no more when it is disconnected after its other replica has gone', async (t) => {
   const fleet = await deployed('crashes')
