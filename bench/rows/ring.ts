@@ -2,9 +2,11 @@
  * Eight hosts, a ring and a chord from each to the third after it: 16 links. Each message is a change of a name of its own, which says
  * when it was written; every other host notes when it came.
  */
+import { setTimeout } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
 import { atMost, plain, quantile, ratio, type Outcome } from '../figures.js'
 import { DeadlineError, type Host } from '../host.js'
+import { nowNs } from '../system.js'
 import type { SystemName } from '../systems.js'
 
 const [size, chord] = [8, 3]
@@ -13,7 +15,7 @@ const networks: SystemName[] = ['ours', 'scuttlebutt', 'EBT', 'gossipsub unsigne
 /** No rival: it promises nothing. It says what copies cost on this machine. */
 const least = 'the least a flood does'
 
-/** A run takes a minute, and no close comparison depends on these two. */
+/** A run takes over a minute, and no close comparison depends on these two. */
 const runOnce: SystemName[] = ['gossipsub unsigned', least]
 
 /** Joined hosts: a ring, and from each a chord. */
@@ -31,11 +33,12 @@ async function ringOf(bench: Bench, system: SystemName): Promise<Host[]> {
 /** Joined hosts, and how many changes each of them has written. */
 type Ring = { hosts: readonly Host[]; written: number }
 
-/** The hosts together write at that rate for so long. Resolves with the number of changes, when all hosts hold them. */
-async function spread(ring: Ring, rate: number, seconds: number): Promise<number> {
+/** The hosts together write at that rate for so long. Resolves when all hosts hold all changes. */
+async function spread(ring: Ring, rate: number, seconds: number): Promise<void> {
   const { hosts, written } = ring
   const each = Math.floor((rate * seconds) / hosts.length)
   const all = written + each
+  for (const host of hosts) host.deadlineMs = (seconds + 50) * 1_000
   const reached = hosts.map((host) => host.do('reach', all * (hosts.length - 1), all * hosts.length))
   // The moment in each name keeps it apart from the names of earlier calls.
   await Promise.all(
@@ -43,7 +46,6 @@ async function spread(ring: Ring, rate: number, seconds: number): Promise<number
   )
   await Promise.all(reached)
   ring.written = all
-  return each * hosts.length
 }
 
 type Spent = { cpuMs: number; read: number; received: number }
@@ -59,22 +61,26 @@ function spent(hosts: readonly Host[]): Promise<Spent[]> {
 const [p50, p99, copies, cpu] = ['p50, ms', 'p99, ms', 'copies a message', 'CPU a message and host, µs']
 const [slowP50, slowP99] = ['p50 at 250 a second, ms', 'p99 at 250 a second, ms']
 
-/** Writes at a rate, first to warm up and then to measure. */
+/**
+ * Writes at a rate, first to warm up and then to measure. There is no break between the two,
+ * because a ping during a break makes our hosts hash all that the warm-up has written.
+ */
 async function offered(ring: Ring, rate: number, warmSeconds: number, seconds: number): Promise<Record<string, number>> {
   const { hosts } = ring
-  await spread(ring, rate, warmSeconds)
-  await Promise.all(hosts.map((host) => host.do('arrivals')))
-  const before = await spent(hosts)
-  const messages = await spread(ring, rate, seconds)
+  const warm = setTimeout(warmSeconds * 1_000).then(async () => ({ startMs: nowNs() / 1e6, before: await spent(hosts) }))
+  const [{ startMs, before }] = await Promise.all([warm, spread(ring, rate, warmSeconds + seconds)])
+  const writtenMs = (name: string): number => Number(name.split(':')[1]) / 1e3
   const after = await spent(hosts)
   const last = new Map<string, { at: number; hosts: number }>()
   for (const arrivals of await Promise.all(hosts.map((host) => host.do('arrivals')))) {
     for (const [name, ns] of arrivals) {
+      if (writtenMs(name) < startMs) continue
       const known = last.get(name)
       last.set(name, { at: Math.max(ns, known?.at ?? 0), hosts: (known?.hosts ?? 0) + 1 })
     }
   }
-  const delays = [...last].map(([name, { at }]) => at / 1e6 - Number(name.split(':')[1]) / 1e3)
+  const delays = [...last].map(([name, { at }]) => at / 1e6 - writtenMs(name))
+  const messages = last.size
   const grown = (what: keyof Spent): number => after.reduce((all, one, i) => all + one[what] - (before[i]?.[what] ?? 0), 0)
   return {
     [p50]: quantile(delays, 0.5),
@@ -95,7 +101,6 @@ async function offered(ring: Ring, rate: number, warmSeconds: number, seconds: n
  */
 export async function ring(bench: Bench): Promise<Outcome> {
   const rivals = bench.present(networks.slice(1))
-  const seconds = bench.size(10, 3)
   const finished = new Set<SystemName>()
   const { figures, notes } = await bench.interleaved(['ours', ...rivals, least], 'ms', async (system) => {
     if (finished.has(system)) return {}
@@ -106,9 +111,10 @@ export async function ring(bench: Bench): Promise<Outcome> {
     try {
       // What is measured is no compiler: at this rate V8 optimizes ours for some forty seconds, a
       // third of all CPU in the first ten and a twelfth after twenty.
-      const fast = await offered(joined, 1_000, bench.size(30, 3), seconds)
-      // One round of our pings passes first, so that work which was put off is not measured.
-      const slow = await offered(joined, 250, bench.size(5, 1), seconds)
+      const fast = await offered(joined, 1_000, bench.size(30, 3), bench.size(30, 3))
+      // An idle round of our pings lets hosts finish the hashing that belongs to the higher rate.
+      await setTimeout(bench.size(6_000, 0))
+      const slow = await offered(joined, 250, bench.size(2, 1), bench.size(20, 3))
       return { ...fast, [slowP50]: slow[p50] ?? NaN, [slowP99]: slow[p99] ?? NaN }
     } catch (error) {
       if (system === 'ours' || !(error instanceof DeadlineError)) throw error
