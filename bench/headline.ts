@@ -13,13 +13,13 @@ type Line = { what: string; row: string; ours: string; unit: string; isRate?: tr
 const lines: readonly Line[] = [
   { what: 'changes in bulk, from one host to another', row: 'store', ours: 'ours', unit: 'a second', isRate: true },
   { what: 'delay of one change in a quiet program', row: 'latency', ours: 'ours: p50 of rare changes, µs', unit: 'µs' },
+  { what: 'p99 of the delay to all of eight hosts, at 1,000 writes a second', row: 'ring', ours: 'ours: p99, ms', unit: 'ms' },
   {
-    what: 'p99 of the delay to all of eight hosts, at 250 writes a second',
-    row: 'ring',
-    ours: 'ours: p99 at 250 a second, ms',
+    what: 'p99 of the delay in a healthy mesh on lines of 20 to 150 ms (simulated)',
+    row: 'routes',
+    ours: 'ours: healthy, p99, ms',
     unit: 'ms'
   },
-  { what: 'p99 of the delay to all of eight hosts, at 1,000 writes a second', row: 'ring', ours: 'ours: p99, ms', unit: 'ms' },
   {
     what: 'traffic of a reconnect, after one of 3,000 writers has written',
     row: 'reconnect',
@@ -34,22 +34,23 @@ const lines: readonly Line[] = [
   }
 ]
 
-/** A bare codec shows what a socket can carry, and is nothing that a user would take instead. */
-const codecs = ['msgpackr', 'cbor-x', 'doubleline']
+/** Bare codecs and our own flood show what is possible, and are nothing that a user would take instead. */
+const baselines = ['msgpackr', 'cbor-x', 'doubleline', 'plain flood']
 
 const fullNames: Record<string, string> = { 'EBT': 'epidemic-broadcast-trees', 'yjs': 'Yjs', 'socket.io': 'Socket.IO' }
 
-export function isInReadme(row: string): boolean {
-  return lines.some((line) => line.row === row)
+/** Whether the README quotes this row, but not from such a busy machine. Virtual time needs no quiet. */
+export function isLeftOut({ row, load }: Result): boolean {
+  return lines.some((line) => line.row === row) && row !== 'routes' && !isQuiet(load)
 }
 
-/** Returns the table in Markdown. A line is left out unless it was measured on a quiet machine. */
+/** Returns the table in Markdown. */
 export function headlineOf(results: readonly Result[]): string {
-  const quiet = results.filter(({ load }) => isQuiet(load))
+  const shown = results.filter((result) => !isLeftOut(result))
   return [
     '| | pull-gossip | best rival | our version |',
     '|---|---|---|---|',
-    ...lines.flatMap((line) => quiet.filter(({ row }) => row === line.row).flatMap((result) => textOf(line, result)))
+    ...lines.flatMap((line) => shown.filter(({ row }) => row === line.row).flatMap((result) => textOf(line, result)))
   ].join('\n')
 }
 
@@ -57,7 +58,7 @@ function textOf({ what, row, ours: subject, unit, isRate }: Line, result: Result
   const ours = result.figures.find((figure) => figure.subject === subject)
   if (ours === undefined) return []
   const costOf = ({ runs }: Figure): number => isRate ? -median(runs) : median(runs)
-  const rivals = rivalsOf(ours, result).filter(({ name }) => !codecs.includes(name))
+  const rivals = rivalsOf(ours, result).filter(({ name }) => !baselines.includes(name))
   const [best] = rivals.sort((a, b) => costOf(a.figure) - costOf(b.figure))
   const rival = best === undefined ? '' : `${fullNames[best.name] ?? best.name}: ${figureText(row, best.figure, unit)}`
   return [`| ${what} | ${figureText(row, ours, unit)} | ${rival} | ${result.version} |`]

@@ -32,6 +32,9 @@ const hosts: readonly Line[] = [
   },
   ofRing('250', 'p99 at 250 a second, ms'),
   ofRing('1,000', 'p99, ms'),
+  ofRoutes('Delay in a simulated mesh; 99th percentile', 'healthy, p99, ms'),
+  ofRoutes('Delay in a simulated mesh whose lines are 80 % full; 99th percentile', 'busy, p99, ms'),
+  ofRoutes('Longest delay in a simulated mesh when a relay freezes', 'frozen relay, longest delay, ms'),
   ofLatency('Delay from a write to the listener at a peer, with a change every 5 ms, after 6,000 changes; median', 'p50, µs'),
   ofLatency('Delay in a quiet program, with a change every 60 ms, after 300 changes; median', 'p50 of rare changes, µs'),
   { what: 'First sync of an empty host with a million counters', row: 'first', unit: 'names a second', ours: 'ours' },
@@ -232,6 +235,11 @@ function ofRing(rate: string, part: string): Line {
   const what = `Delay until all of eight hosts have a write, at ${rate} writes a second; 99th percentile`
   const others = { 'epidemic-broadcast-trees': `EBT: ${part}`, scuttlebutt: `scuttlebutt: ${part}` }
   return { what, row: 'ring', unit: 'ms', ours: `ours: ${part}`, others }
+}
+
+function ofRoutes(what: string, part: string): Line {
+  const others = { 'epidemic-broadcast-trees': `EBT: ${part}`, 'a plain flood': `plain flood: ${part}` }
+  return { what, row: 'routes', unit: 'ms', ours: `ours: ${part}`, others }
 }
 
 function ofReconnect(what: string, changed: number): Line {

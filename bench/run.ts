@@ -8,9 +8,9 @@ import { cpus } from 'node:os'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
 import { Bench } from './bench.js'
-import { isInReadme } from './headline.js'
+import { isLeftOut } from './headline.js'
 import { buildHosts } from './host.js'
-import { isQuiet, loadText } from './load.js'
+import { loadText } from './load.js'
 import { record, save, type Result } from './results.js'
 import { rows, type Row } from './rows.js'
 import { missingFor, systemNames } from './systems.js'
@@ -71,7 +71,7 @@ await Promise.all(chosen.filter(({ canOverlap }) => canOverlap).map(run))
 
 if (failed.length > 0)
   say(`failed, wholly or in part: ${failed.join(', ')}. Repeat them with --only${isRecorded ? ' and --merge' : ''}.`)
-const leftOut = results.filter(({ row, load }) => isRecorded && isInReadme(row) && !isQuiet(load)).map(({ row }) => row)
+const leftOut = results.filter((result) => isRecorded && isLeftOut(result)).map(({ row }) => row)
 if (leftOut.length > 0) say(`left out of the README until measured on a quiet machine: ${leftOut.join(', ')}.`)
 process.exit(failed.length > 0 ? 1 : 0)
 

@@ -162,7 +162,7 @@ test('the README, the manual and the scoreboard show the same medians when singl
 
 test('the README has a line for each of its rows when all were measured on a quiet machine', (t) => {
   const table = headlineOf(outcomes.map((result) => ({ ...result, load: 0 })))
-  for (const line of ['in bulk', 'one change', '1,000 writes a second', 'a reconnect', 'a hub']) {
+  for (const line of ['in bulk', 'one change', '1,000 writes a second', 'simulated', 'a reconnect', 'a hub']) {
     t.match(table, new RegExp(`${line}.* \\| \\d.* \\| \\S+: \\d`), `${line}: ours and a rival`)
   }
   t.end()
@@ -205,11 +205,24 @@ test('every page names the version that a result measured', (t) => {
   t.end()
 })
 
-test('every page gives the range of the runs for both rates of the ring', (t) => {
-  for (const part of ['p99, ms', 'p99 at 250 a second, ms']) {
-    const results = [resultOf('ring', 'ms', { [`ours: ${part}`]: [17, 149, 60], [`EBT: ${part}`]: [5, 13, 25] })]
-    for (const write of [headlineOf, planningOf, ratiosOf]) t.match(write(results), /\[17 to 150\].*\[5 to 25\]/, write.name)
+test('every page gives the range of the runs for the delays of meshes that it shows', (t) => {
+  const delays = [
+    ['ring', 'p99, ms', [headlineOf, planningOf, ratiosOf]],
+    ['ring', 'p99 at 250 a second, ms', [planningOf, ratiosOf]],
+    ['routes', 'healthy, p99, ms', [headlineOf, planningOf, ratiosOf]]
+  ] as const
+  for (const [row, part, writers] of delays) {
+    const results = [resultOf(row, 'ms', { [`ours: ${part}`]: [17, 149, 60], [`EBT: ${part}`]: [5, 13, 25] })]
+    for (const write of writers) t.match(write(results), /\[17 to 150\].*\[5 to 25\]/, write.name)
   }
+  t.end()
+})
+
+test('the README shows a simulated mesh when the machine was busy, and only the other pages show the flood', (t) => {
+  const delays = { 'ours: healthy, p99, ms': [210], 'EBT: healthy, p99, ms': [300], 'plain flood: healthy, p99, ms': [100] }
+  const results = [resultOf('routes', '', delays, 'busy')]
+  t.match(headlineOf(results), /simulated.*\| 210 ms \| epidemic-broadcast-trees: 300 ms \|/)
+  for (const write of [planningOf, ratiosOf]) t.match(write(results), /plain flood 100/, write.name)
   t.end()
 })
 

@@ -1,0 +1,143 @@
+/**
+ * Runs pull-gossip, epidemic-broadcast-trees and a plain flood on a virtual clock.
+ */
+import type * as Main from '../../index.js'
+import type { Source, SourceCallback } from '../../lib/base/pull.js'
+import type * as Codec from '../../lib/protocol/wire/codec.js'
+import type { Chance } from '../../lib/sim/chance.js'
+import type { VirtualClock } from '../../lib/sim/clock.js'
+import { built } from '../built.js'
+
+type Duplex = { source: Source<Uint8Array>; sink(read: Source<Uint8Array>): void }
+
+export type MeshHost = { write(name: string, value: string): void; connect(peer: string, isClient: boolean): Duplex }
+
+/** `onChange` gets the name of each new change of another host. */
+type HostOptions = { host: string; writers: string[]; clock: VirtualClock; chance: Chance; onChange: (name: string) => void }
+
+export type CreateHost = (options: HostOptions) => Promise<MeshHost>
+
+type Change = [name: string, value: string]
+
+/** A rival's end of a connection. Each chunk is one line of JSON. */
+class JsonLines<Message> implements Duplex {
+  private readonly queue: Uint8Array[] = []
+  private openRead: SourceCallback<Uint8Array> | null = null
+
+  constructor(private readonly onMessage: (message: Message) => void, private readonly onDrain = (): void => {}) {}
+
+  get isFull(): boolean {
+    return this.openRead === null
+  }
+
+  send(message: Message): void {
+    const [cb, chunk] = [this.openRead, Buffer.from(`${JSON.stringify(message)}\n`)]
+    this.openRead = null
+    if (cb === null) this.queue.push(chunk)
+    else cb(null, chunk)
+  }
+
+  readonly source: Source<Uint8Array> = (_, cb) => {
+    if (this.queue.length > 0) return cb(null, this.queue.shift())
+    this.openRead = cb
+    this.onDrain()
+  }
+
+  sink(read: Source<Uint8Array>): void {
+    read(null, (end, chunk) => {
+      if (end) return
+      this.onMessage(JSON.parse(new TextDecoder().decode(chunk)) as Message)
+      this.sink(read)
+    })
+  }
+}
+
+const ours: CreateHost = async ({ host, clock, chance, onChange }) => {
+  const { createStore } = await built<typeof Main>('index')
+  const { doubleline } = await built<typeof Codec>('codec')
+  const store = createStore({ host, time: clock, now: () => Math.floor(clock.date()), random: () => chance.next() })
+  store.on('change', ({ name }, from) => {
+    if (from !== null) onChange(name)
+  })
+  return {
+    write: (name, value) => void store.register(name).write(value),
+    connect() {
+      // Sessions with a frozen host time out, which needs no warning.
+      const stream = store.createStream({ onEnd() {} })
+      return { source: doubleline.stringify()(stream.source), sink: (read) => stream.sink(doubleline.parse()(read)) }
+    }
+  }
+}
+
+/** EBT has no option for its clock, so the globals of this process are replaced. */
+function useGlobally(clock: VirtualClock): void {
+  const setInterval = (run: () => void, ms: number): unknown =>
+    clock.after(ms, () => {
+      setInterval(run, ms)
+      run()
+    })
+  Object.assign(globalThis, { setInterval })
+  Date.now = clock.date
+}
+
+const ebt: CreateHost = async ({ host, writers, clock, onChange }) => {
+  type Entry = { author: string; sequence: number; content: Change }
+  const { default: createEbt } = await import('epidemic-broadcast-trees')
+  const logs = new Map<string, Entry[]>(writers.map((writer) => [writer, []]))
+  const append = (entry: Entry): null => {
+    const log = logs.get(entry.author)
+    if (log?.length !== entry.sequence - 1) return null
+    log.push(entry)
+    tree.onAppend(entry)
+    if (entry.author !== host) onChange(entry.content[0])
+    return null
+  }
+  useGlobally(clock)
+  const tree = createEbt<Change>({
+    id: host,
+    getClock: (_, cb) => cb(null, {}),
+    setClock() {},
+    getAt: ({ id, sequence }, cb) => cb(null, logs.get(id)?.[sequence - 1]),
+    append: (entry, cb) => cb(append(entry))
+  })
+  for (const writer of writers) tree.request(writer, true)
+  return {
+    write: (...content) => void append({ author: host, sequence: (logs.get(host)?.length ?? 0) + 1, content }),
+    connect(peer, isClient) {
+      const stream = tree.createStream(peer, 3, isClient)
+      const lines = new JsonLines((frame) => stream.write(frame), () => stream.resume())
+      stream.pipe({
+        get paused() {
+          return lines.isFull
+        },
+        ended: false,
+        write: (frame) => lines.send(frame),
+        end() {}
+      })
+      return lines
+    }
+  }
+}
+
+/** Sends each new change to all peers but the one that it came from. */
+const flood: CreateHost = ({ onChange }) => {
+  const peers: JsonLines<Change>[] = []
+  const seen = new Set<string>()
+  const forward = (change: Change, from: JsonLines<Change> | null): void => {
+    const [name] = change
+    if (seen.has(name)) return
+    seen.add(name)
+    if (from !== null) onChange(name)
+    for (const peer of peers) if (peer !== from) peer.send(change)
+  }
+  return Promise.resolve({
+    write: (...change) => forward(change, null),
+    connect() {
+      const peer: JsonLines<Change> = new JsonLines((change) => forward(change, peer))
+      peers.push(peer)
+      return peer
+    }
+  })
+}
+
+export const systems = { ours, 'EBT': ebt, 'plain flood': flood }
