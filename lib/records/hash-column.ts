@@ -29,6 +29,12 @@ export class HashColumn {
     return new SortedKeys(found)
   }
 
+  /** Makes the chains of the last full chunk. A build does that as it goes, so that the next view need not make them all. */
+  prepareFind(): void {
+    const full = this.#chunks.at(-2)
+    if (full !== undefined) full.chains ??= chainsOf(full.hashes)
+  }
+
   /** Adds an entry whose sort key is not above any other. */
   push(key: string, hash: number): void {
     // The first chunks are small. Otherwise V8 has not seen this branch, and compiles the build twice.
