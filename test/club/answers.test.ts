@@ -18,7 +18,8 @@ import { slow } from '../support/slow.js'
 
 function leave(...words: string[]): { status: number | null; stdout: string; stderr: string } {
   const program = fileURLToPath(new URL('leaving-callers.ts', import.meta.url))
-  return spawnSync(process.execPath, ['--import', 'tsx', program, scratchFolder(), ...words], {
+  const flags = 'WebSocket' in globalThis ? [] : ['--experimental-websocket']
+  return spawnSync(process.execPath, [...flags, '--import', 'tsx', program, scratchFolder(), ...words], {
     encoding: 'utf8',
     timeout: 120_000
   })
@@ -48,6 +49,17 @@ test("calls an app's crash handler only for the app's own error when callers lea
   const { status, stdout, stderr } = leave('ending', 'throw')
   t.deepEqual([status, stdout], [3, 'running: []\n'])
   t.match(stderr, /^The crash handler got Error: a bug of the app/m)
+  t.doesNotMatch(stderr, /PullGossipWarning/)
+})
+
+test("warns once, and calls no crash handler, when a listener of Node's WebSocket writes late", slow, async (t) => {
+  const { status, stderr } = leave('relaying')
+  t.deepEqual([status, stderr.match(/PullGossipWarning.*closed/g)?.length], [0, 1], status === 0 ? undefined : stderr)
+})
+
+test("ends the process at an app's own uncaught error when a pub of 0.12.0 guards the process too", slow, async (t) => {
+  const { status, stderr } = leave('besideOld', 'throw')
+  t.deepEqual([status, /^Error: a bug of the app/m.test(stderr)], [1, true])
 })
 
 test("calls an app's crash handler for its own error after a late write when the club is loaded twice", slow, (t) => {

@@ -2,16 +2,18 @@
  * A program for answers.test.ts: runs a pub, and leaves each sort of stream in each way.
  *
  * It exits with 0 once every source has stopped. Its arguments are a folder, a key of `sorts`, and
- * maybe `throw`, which ends it with an error of its own. With the sort `ending`, it has a crash handler.
+ * maybe `throw`, which ends it with an error of its own. With the sorts `ending` and `relaying`, it
+ * has a crash handler.
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createReadStream, writeFileSync } from 'node:fs'
-import { connect } from 'node:net'
+import { connect, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { PassThrough, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout as pause } from 'node:timers/promises'
+import { WebSocketServer } from 'ws'
 import { Login, startPub } from '../../lib/entries/club-server.js'
 import { createKeys } from '../../lib/entries/signed.js'
 import { until } from '../support/deadline.js'
@@ -55,9 +57,24 @@ function child(stopped: () => void): Readable {
   return spawn(process.execPath, ['-e', 'console.log(1); setTimeout(() => {}, 2_500)']).on('close', stopped).stdout
 }
 
+/** Writes after the cancel, in a listener of Node's own WebSocket. */
+const relay: Source = (stopped) =>
+  late(async (stream) => {
+    const server = new WebSocketServer({ host: '127.0.0.1', port: 0 }).on('connection', (socket) => {
+      socket.send('news')
+      socket.close()
+      server.close(stopped)
+    })
+    await once(server, 'listening')
+    const feed = new WebSocket(`ws://127.0.0.1:${(server.address() as AddressInfo).port}`)
+    feed.addEventListener('message', () => stream.enqueue(bytes()))
+  })(() => {})
+
 const sorts: Record<string, Record<string, Source>> = {
   // These are correct, but end long after their callers have left. `events` is sent as server-sent events.
   ending: { slow, events: slow, child, childToWeb: (stopped) => Readable.toWeb(child(stopped)) },
+  relaying: { events: relay },
+  besideOld: { slow },
   usual: {
     small: (stopped) => file('small', stopped),
     large: (stopped) => file('large', stopped),
@@ -107,7 +124,13 @@ const routesAt = (prefix: string) =>
     const headers = name === 'events' ? { 'content-type': 'text/event-stream' } : {}
     return new Response(source(() => void running.delete(call)), { headers })
   }]))
-if (sort === 'ending') {
+if (sort === 'besideOld') {
+  // This is how a pub of 0.12.0 survives a late write.
+  process.on('uncaughtExceptionMonitor', ({ code }: NodeJS.ErrnoException) => {
+    if (code === 'ERR_INVALID_STATE') process.once('uncaughtException', () => {})
+  })
+}
+if (sort === 'ending' || sort === 'relaying') {
   process.once('uncaughtException', (error) => {
     console.error(`The crash handler got ${error.stack}`)
     process.exit(3)

@@ -9,7 +9,8 @@
  * 2. From the first cancel on, an uncaught error of a write to a closed stream is only a warning.
  *    Every other uncaught error ends the process as usual.
  * 3. If Node's adapter has made that write, the app's crash handler is not called, because the app
- *    has done nothing wrong, and most such handlers exit.
+ *    has done nothing wrong, and most such handlers exit. A write in a listener of Node's WebSocket
+ *    skips that handler too, but is reported.
  */
 import { warn } from '../../base/warn.js'
 
@@ -17,12 +18,17 @@ class Cancelled extends Error {
   readonly code = 'ERR_STREAM_PREMATURE_CLOSE'
 }
 
+const adapterFrame = /^ +at .*(\bundici[\\/]|node:internal\/webstreams\/adapters)/m
+/** Finds the caller of `enqueue` or `close` in a stack. */
+const writerFrame = /^ +at (?!.*node:internal\/(errors|webstreams\/readablestream)).*/m
+
 /** Visitors can cause these errors at will, so each place in the code is reported once. */
 const reportedPlaces = new Set<string>()
 
 /** Cancels a stream, which ends a pending read too. */
 export function cancelSource(reader: ReadableStreamDefaultReader<Uint8Array>): void {
-  process.off('uncaughtExceptionMonitor', surviveLateWrite).on('uncaughtExceptionMonitor', surviveLateWrite)
+  // It runs first, so that it never puts back a listener that a copy of 0.12.0 has added for the same error.
+  process.off('uncaughtExceptionMonitor', surviveLateWrite).prependListener('uncaughtExceptionMonitor', surviveLateWrite)
   reader.cancel(new Cancelled('Nobody reads this answer any more.')).catch(report)
 }
 
@@ -42,12 +48,14 @@ function skipListenersOnce(error: Error): void {
   const listeners = process.rawListeners('uncaughtException') as NodeJS.UncaughtExceptionListener[]
   process.removeAllListeners('uncaughtException').once('uncaughtException', () => {
     for (const listener of listeners) process.on('uncaughtException', listener)
+    // Undici also calls the app's listeners, such as those of a WebSocket. The app must hear of their writes.
+    if (!adapterFrame.test(writerFrame.exec(error.stack ?? '')?.[0] ?? '')) report(error)
   })
 }
 
-/** Whether the write comes from `new Response(iterable)` or from `Readable.toWeb`. */
+/** Whether the write comes from `new Response(iterable)`, `Readable.toWeb` or Node's WebSocket. */
 function isFromAdapter({ code, stack = '' }: NodeJS.ErrnoException): boolean {
-  return code === 'ERR_INVALID_STATE' && /^ +at .*(\bundici[\\/]|node:internal\/webstreams\/adapters)/m.test(stack)
+  return code === 'ERR_INVALID_STATE' && adapterFrame.test(stack)
 }
 
 function isLateWrite(error: unknown): error is Error {
