@@ -48,6 +48,7 @@ export class Connections {
   open(given: Omit<Host, 'review'>): void {
     const { core } = given
     const host = this.#host = { ...given, review: () => this.#review() }
+    core.attach({ keeps: (name) => this.#expected.has(name) })
     core.on('sync', ({ id }) => {
       for (const connection of this.#with(id)) connection.noteSync(core.time.now())
     })
@@ -81,6 +82,6 @@ export class Connections {
     const before = this.#expected
     const expected = this.#expected = new Set([...this.#all.values()].flatMap(({ awaited }) => awaited ?? []))
     for (const name of expected) if (!before.has(name)) core.expectPeer(name)
-    for (const name of before) if (!expected.has(name)) core.forgetPeer(name)
+    for (const name of before) if (core.keepersOf(name).length === 0) core.forgetPeer(name)
   }
 }

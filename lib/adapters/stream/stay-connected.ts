@@ -74,7 +74,8 @@ export function stayConnected(
   link.begin()
   let isStopped = false
   return () => {
-    if (!isStopped && options.send !== false) core.lostWrites.disconnecting(link.whom)
+    if (isStopped) return
+    if (options.send !== false) core.lostWrites.disconnecting(link.whom)
     isStopped = true
     stopWaking()
     detach()

@@ -38,6 +38,8 @@ export class Links {
   readonly #refusals = new RepeatFilter()
   /** Bounded, because hosts behind a DNS name may go away for good. */
   readonly #failures: BoundedMap<string, Error | null>
+  /** The hosts and addresses that the core expects because of this node. */
+  readonly #expected = new Set<string>()
   readonly #alarm: Alarm
   #isClosed = false
 
@@ -52,6 +54,11 @@ export class Links {
     this.#failures = new BoundedMap(2 * core.limits.outboundMax)
     this.#dialRunner = new DialRunner(transports, this, core.time)
     this.open = new OpenLinks(core, this)
+  }
+
+  /** Whether this node dials a host or an address, and waits for it. */
+  expects(hostOrUri: string): boolean {
+    return this.#expected.has(hostOrUri)
   }
 
   attachMesh(mesh: NodeMesh | null): void {
@@ -173,10 +180,10 @@ export class Links {
       case 'close':
         return this.#closeLink(action.link, action.reason)
       case 'expect':
+        this.#expected.add(action.hostOrUri)
         return core.expectPeer(action.hostOrUri)
       case 'forget':
-        core.forgetPeer(action.hostOrUri)
-        if (action.hostOrUri.includes('://')) core.gracefulClose?.forget(action.hostOrUri)
+        this.#forget(action.hostOrUri)
         // The host's `disconnect` event must come before its `lost` events.
         return this.#queue.append({ type: 'reportLost', host: action.hostOrUri })
       case 'connected':
@@ -191,6 +198,16 @@ export class Links {
       case 'reportLost':
         return this.reportLost(action.host, [], false)
     }
+  }
+
+  #forget(hostOrUri: string): void {
+    const { core } = this
+    this.#expected.delete(hostOrUri)
+    // Beside a link that only receives, later writes would be reported as lost.
+    const isShared = core.keepersOf(hostOrUri).some(({ isReceiveOnly }) => isReceiveOnly !== true)
+    if (isShared && !this.dial.hasLeft(hostOrUri)) return
+    core.forgetPeer(hostOrUri)
+    if (hostOrUri.includes('://')) core.gracefulClose?.forget(hostOrUri)
   }
 
   #backOff({ hostOrUri, waitMs, failures, error }: Extract<Action, { type: 'backoff' }>): void {

@@ -8,6 +8,7 @@
  */
 import type { Core } from '../../host/core/core.js'
 import { sessionOptions, type StreamOptions } from '../../host/core/options.js'
+import type { CoreSubscriber } from '../../host/core/subscriber.js'
 import { useWatcher } from '../../host/core/use.js'
 import { needsLastDial } from '../../host/waits/graceful-close.js'
 import type { Session } from '../../protocol/sync/session.js'
@@ -27,21 +28,16 @@ export type LinkOwner = Pick<RedialOwner<SessionLink>, 'dial' | 'pipe' | 'wait'>
   onEnd(stream: object, host: string | undefined, error: Error | null): void
 }
 
-/** The links of each host. Several may lead to the same peer. */
-const linksOf = /* @__PURE__ */ new WeakMap<Core, Set<RedialledLink>>()
-
 export class RedialledLink {
   readonly redial: Redial<SessionLink>
   #whom: string
   /** The latest session that `onConnect` was called for. */
   #greeted: Session | undefined
-  readonly #all: Set<RedialledLink>
+  readonly #subscriber: CoreSubscriber
   readonly #detach: () => void
 
   constructor(private readonly core: Core, private readonly id: string, private readonly owner: LinkOwner) {
     this.#whom = id
-    this.#all = linksOf.get(core) ?? new Set()
-    linksOf.set(core, this.#all.add(this))
     this.redial = new Redial(id, {
       ...owner,
       time: core.time,
@@ -52,13 +48,16 @@ export class RedialledLink {
         owner.wait(wait)
       }
     })
-    this.#detach = core.attach({
+    this.#subscriber = {
       notify: (event, ..._) => {
         if (event === 'connect') this.#onConnect()
       },
       ...useWatcher(core, () => this.redial.noteUse()),
+      keeps: (whom) => whom === this.#whom,
+      isReceiveOnly: owner.options?.send === false,
       close: () => this.#finish()
-    })
+    }
+    this.#detach = core.attach(this.#subscriber)
   }
 
   /** The host that is expected, or the `id` until one has answered. */
@@ -72,9 +71,8 @@ export class RedialledLink {
     this.core.expectPeer(this.id)
   }
 
-  /** Closes the link, stops dialling, and stops expecting the peer. */
+  /** Closes the link, stops dialling, and stops expecting the peer. Call it only once. */
   stop(): void {
-    if (!this.#all.delete(this)) return
     this.#detach()
     this.redial.stop()
     this.redial.link?.session.close()
@@ -134,8 +132,8 @@ export class RedialledLink {
     this.owner.onConnect?.(host)
   }
 
-  /** Whether another link waits for this host or `id`. */
+  /** Whether another link, or the node, waits for this host or `id`. */
   #isShared(whom: string): boolean {
-    return [...this.#all].some((link) => link !== this && link.#whom === whom)
+    return this.core.keepersOf(whom).some((keeper) => keeper !== this.#subscriber)
   }
 }
