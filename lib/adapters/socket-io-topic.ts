@@ -7,7 +7,7 @@
  */
 import type { Core } from '../host/core/core.js'
 import { TopicChannel } from '../host/bus/topic-channel.js'
-import { GossipError } from '../base/errors.js'
+import { GossipError, reportable } from '../base/errors.js'
 import { argsOf, topicOf } from '../protocol/kinds/event.js'
 import type { Gap } from '../protocol/events/topic-readers.js'
 import type { Author } from '../protocol/log/author.js'
@@ -116,7 +116,9 @@ function textOf(message: Message): string {
   try {
     return encode(message)
   } catch (cause) {
-    const problem = `a message of Socket.IO in "${message.nsp}" is not JSON (${String(cause)}), so no other server gets it`
+    const problem = `a message of Socket.IO in "${message.nsp}" is not JSON (${
+      String(reportable(cause))
+    }), so no other server gets it`
     throw new GossipError('ERR_OPTION', `${problem}. Leave BigInts and cycles out of arguments, answers and socket.data.`, {
       cause
     })

@@ -1,7 +1,7 @@
 /**
  * Keeps a process's ledger equal to the stored admissions, and stores changes by compare-and-set.
  */
-import { GossipError } from '../base/errors.js'
+import { GossipError, reportable } from '../base/errors.js'
 import { encoder } from '../base/json.js'
 import { ignore } from '../base/pull.js'
 import { AsyncQueue } from '../base/async-queue.js'
@@ -109,7 +109,7 @@ export class Admissions {
       else if (records[0] === last) this.#learn(records.slice(1))
       else await this.#recover()
     } catch (error) {
-      this.fault = error as Error
+      this.fault = reportable(error)
       throw error
     }
     this.fault = null

@@ -2,7 +2,7 @@
  * Keeps a pub's rooms in line with its admissions: polls for changes of other processes, tells the
  * streams, and deletes released rooms.
  */
-import { GossipError } from '../base/errors.js'
+import { GossipError, messageOf } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { isGroupRoom } from '../host/core/group-part.js'
 import type { Rooms } from '../rooms/rooms.js'
@@ -35,8 +35,9 @@ export class RoomUpkeep {
 
   /** Emits an error of the storage, once while it lasts. */
   report(error: unknown): void {
-    if (this.rooms.isClosed || String(error) === this.#lastProblem) return
-    this.#lastProblem = String(error)
+    const problem = messageOf(error)
+    if (this.rooms.isClosed || problem === this.#lastProblem) return
+    this.#lastProblem = problem
     this.rooms.report('error', error, null)
   }
 

@@ -1,6 +1,7 @@
 /**
  * Passes the steps of rooms and groups to the option `debug`.
  */
+import { reportable } from './errors.js'
 import { warn } from './warn.js'
 
 type Traced = {
@@ -14,6 +15,6 @@ export function trace({ host = 'device', debug }: Traced, step: string, ...detai
   try {
     debug('%s %s %j', host, step, details)
   } catch (error) {
-    warn(`the function in the option debug threw an error, which is ignored: ${String(error)}`)
+    warn(`the function in the option debug threw an error, which is ignored: ${String(reportable(error))}`)
   }
 }

@@ -6,7 +6,7 @@
  *
  * Nothing polls. Whatever changes that state asks for a review, and so does whatever sets a deadline.
  */
-import { GossipError, isGossipError, reasonIn } from '../base/errors.js'
+import { GossipError, isGossipError, reasonIn, reportable } from '../base/errors.js'
 import { parseJson } from '../base/parse-json.js'
 import { ignore } from '../base/pull.js'
 import { alarmOf, realTime, type Alarm, type Time } from '../base/time.js'
@@ -174,7 +174,8 @@ export class BackgroundJobs {
     void Promise.resolve().then(work).then(() => {
       context.trace('finishes', key)
       this.#failures.delete(key)
-    }, (error: Error) => {
+    }, (cause: unknown) => {
+      const error = reportable(cause)
       context.trace('fails', key, isGossipError(error) ? error.code : null)
       if (this.isOver()) return
       this.#failures.set(key, { error, at: context.time.now() })

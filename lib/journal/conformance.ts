@@ -1,7 +1,7 @@
 /**
  * Conformance suite for journals. Run it on a journal of your own: it describes each broken rule.
  */
-import { isGossipError } from '../base/errors.js'
+import { isGossipError, reportable } from '../base/errors.js'
 import type { Entry, Journal } from '../protocol/persistence/journal.js'
 
 /** A storage location, empty at first. The suite closes each journal before the next `open`. */
@@ -23,7 +23,7 @@ export async function journalFaults(make: () => JournalSubject | Promise<Journal
       const fault = await rule(await make())
       if (fault !== null) faults.push(`${name}: ${fault}`)
     } catch (error) {
-      faults.push(`${name}: ${String(error)}`)
+      faults.push(`${name}: ${String(reportable(error))}`)
     }
   }
   return faults
@@ -98,7 +98,7 @@ const rules: Record<string, Rule> = {
     await close(journal)
     const error = await write(journal, [['a', '1']]).then(() => null, (failed: unknown) => failed)
     if (isGossipError(error) && error.code === 'ERR_CLOSED') return null
-    return `write must fail with a GossipError of the code ERR_CLOSED, but its result is ${String(error)}`
+    return `write must fail with a GossipError of the code ERR_CLOSED, but its result is ${String(reportable(error))}`
   },
   'random batches yield the right entries, across restarts and rewrites': async (subject) => {
     let model = new Map<string, string>()

@@ -4,7 +4,7 @@
  * The journal looks empty, and is filled through `Replica.learn`. A batch counts as written once its
  * rows are committed. So the core's own barrier holds back each frame and acknowledgement until then.
  */
-import { GossipError, isGossipError, shown } from '../base/errors.js'
+import { GossipError, isGossipError, messageOf, shown } from '../base/errors.js'
 import { ignore } from '../base/pull.js'
 import { AsyncQueue } from '../base/async-queue.js'
 import type { Core } from '../host/core/core.js'
@@ -182,8 +182,7 @@ export class RoomLogJournal implements Journal {
       this.#shrinkFailures = 0
     } catch (cause) {
       this.#shrinkFailures += 1
-      const { message } = cause as Error
-      const problem = `the log of room ${shown(this.name)} was not compacted, and grows; writes go on. ${message}`
+      const problem = `the log of room ${shown(this.name)} was not compacted, and grows; writes go on. ${messageOf(cause)}`
       core.emitError(new GossipError('ERR_DISK', problem, { cause }))
     }
     this.#refill()
@@ -208,7 +207,7 @@ export class RoomLogJournal implements Journal {
       await job(log, core)
       this.#isDormant &&= log.isBehind
     } catch (cause) {
-      if (log.ending === null) throw diskErrorOf(cause as Error)
+      if (log.ending === null) throw diskErrorOf(cause)
       // A copy that no user has seen since makes way for a new load without a word.
       if (!this.#isDormant || log.ending.code !== 'ERR_CLOSED') this.onFault?.(log.ending)
       core.close().catch(ignore)
@@ -223,6 +222,6 @@ export class RoomLogJournal implements Journal {
 }
 
 /** A journal fails with `ERR_DISK`, also for a password or a right that was withdrawn. */
-function diskErrorOf(cause: Error): Error {
-  return isGossipError(cause) && cause.code === 'ERR_DISK' ? cause : new GossipError('ERR_DISK', cause.message, { cause })
+function diskErrorOf(cause: unknown): Error {
+  return isGossipError(cause) && cause.code === 'ERR_DISK' ? cause : new GossipError('ERR_DISK', messageOf(cause), { cause })
 }

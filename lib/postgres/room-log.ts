@@ -5,7 +5,7 @@
  * or an append has failed, the server reads the whole log, and appends what that lacks. This one
  * rule covers other servers' compactions, restored backups, and commits whose answer was lost.
  */
-import { GossipError, shown } from '../base/errors.js'
+import { GossipError, messageOf, shown } from '../base/errors.js'
 import { parseJson } from '../base/parse-json.js'
 import type { Slicer, Work } from '../base/slices.js'
 import { hexOf } from '../host/core/random-ids.js'
@@ -230,9 +230,9 @@ export class RoomLog {
     })
     if (this.#hasRead && part.end.drops > cursor.drops) this.#end('ERR_CLOSED', 'another server has dropped it')
     if (isAll || !part.hasCursor) this.forgetLog()
-    const parsed = await slicer.run(this.#take(part, currentAt)).catch((cause: Error) => {
+    const parsed = await slicer.run(this.#take(part, currentAt)).catch((cause: unknown) => {
       if (this.ending !== null) throw this.ending
-      this.#end('ERR_JOURNAL', `${cause.message}. Its log is unchanged: use the options that it was written with`)
+      this.#end('ERR_JOURNAL', `${messageOf(cause)}. Its log is unchanged: use the options that it was written with`)
     })
     this.cursor = part.end
     this.isPresent = part.isPresent

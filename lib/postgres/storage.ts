@@ -1,6 +1,7 @@
 /**
  * Defines `roomsInPostgres`, its options, and the start of rooms on it.
  */
+import { messageOf } from '../base/errors.js'
 import { isWhole } from '../base/limits.js'
 import { checkOptions, type Rules } from '../base/option-rules.js'
 import { realTime, steady } from '../base/time.js'
@@ -92,7 +93,7 @@ async function tryUpgrade(database: Database): Promise<void> {
   } catch (error) {
     const { cause = error } = error as Error
     warn(
-      `the schema ${database.schema} in PostgreSQL (${database.label}) was not upgraded: ${(cause as Error).message}. ` +
+      `the schema ${database.schema} in PostgreSQL (${database.label}) was not upgraded: ${messageOf(cause)}. ` +
         'This server works with its older functions. Run `pull-gossip journal upgrade` as their owner, with the right CREATE'
     )
   }

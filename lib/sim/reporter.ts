@@ -3,7 +3,7 @@
  *
  * A reporter has no effect on the run.
  */
-import { isGossipError } from '../base/errors.js'
+import { isGossipError, reportable } from '../base/errors.js'
 import type { Store } from '../host/store/store.js'
 import type { Statistics } from '../host/core/peer-view.js'
 import { replicaOf } from './checks/check.js'
@@ -202,7 +202,7 @@ function errorsOf(hosts: readonly SimHost[]): Map<string, number> {
 }
 
 function codeOf(error: unknown): string {
-  return isGossipError(error) ? error.code : String(error)
+  return isGossipError(error) ? error.code : String(reportable(error))
 }
 
 function count(counts: Map<string, number>, code: string, more: number): void {

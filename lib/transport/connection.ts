@@ -66,5 +66,6 @@ export function unreached(cause: unknown): GossipError {
 export function whyOf(cause: unknown): string {
   const { errors, message, name } = Object(cause) as Partial<AggregateError>
   const causes: unknown[] = Array.isArray(errors) ? errors : []
-  return [...new Set(causes.map(whyOf))].join(', ') || message || name || 'it was closed'
+  const texts = [[...new Set(causes.map(whyOf))].join(', '), message, name, cause]
+  return texts.find((text): text is string => typeof text === 'string' && text !== '') ?? 'it was closed'
 }

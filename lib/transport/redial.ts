@@ -4,7 +4,7 @@
  */
 import { DialPause } from '../base/dial-pause.js'
 import { withoutUserAndQuery } from '../base/redact-address.js'
-import type { GossipError, SessionError } from '../base/errors.js'
+import { reportable, type GossipError, type SessionError } from '../base/errors.js'
 import { stalledSync, unansweredDial, ungreetedDial } from '../base/connection-failures.js'
 import type { Limits } from '../base/limits.js'
 import { afterPatience } from '../base/patience.js'
@@ -108,7 +108,7 @@ export class Redial<Link extends DialledLink> {
     }).then((one) => this.#open(connection = one)).catch((error: unknown) => {
       // Opening the stream can fail, for example at `peersMax`.
       connection?.destroy()
-      this.#backOff((attempt.signal.reason ?? error) as Error)
+      this.#backOff(reportable(attempt.signal.reason ?? error))
     })
   }
 

@@ -7,6 +7,7 @@ import test from 'tape'
 import { createAdapter, type AdapterOptions } from '../../lib/entries/socket.io.js'
 import { createNode, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
 import { Clock, runPromises } from '../support/clock.js'
+import { withOddFailures } from '../support/odd-failures.js'
 import { join } from '../support/stores.js'
 import { codeOf, thrown } from '../support/thrown.js'
 
@@ -255,4 +256,22 @@ test('throws ERR_OPTION for a wrong node, wrong heartbeats and connectionStateRe
   ]
   t.deepEqual(calls.map(thrown), ['ERR_OPTION', 'ERR_OPTION', 'ERR_OPTION', null])
   t.end()
+})
+
+withOddFailures('reports a message, and sends the next, when its toJSON fails', async (t, { throws }) => {
+  const { world, a, b } = await pair()
+  for (const value of [{ toJSON: throws }, 'last']) a.emit(value)
+  await world.run(200)
+  t.deepEqual([a.errors, b.log], [['ERR_OPTION'], ['b got last']])
+})
+
+withOddFailures('emits what was thrown, and goes on, when a listener of serverSideEmit fails', async (t, { throws, value }) => {
+  const { world, a, b } = await pair()
+  const errors: unknown[] = []
+  b.node.store.on('error', (error) => errors.push(error))
+  Object.assign(b.adapter.nsp, { _onServerSideEmit: throws })
+  a.adapter.serverSideEmit(['hello'])
+  a.emit('last')
+  await world.run(200)
+  t.deepEqual([errors.map((error) => error === value), b.log], [[true], ['b got last']])
 })

@@ -2,11 +2,11 @@
  * Names errors by their codes, so that a test compares what was thrown in one line.
  */
 import type { Test } from 'tape'
-import { isGossipError } from '../../lib/base/errors.js'
+import { isGossipError, reportable } from '../../lib/base/errors.js'
 
 /** The code of one of our errors, and anything else as text. */
 export function codeOf(error: unknown): string {
-  return isGossipError(error) ? error.code : String(error)
+  return isGossipError(error) ? error.code : String(error && reportable(error))
 }
 
 /** The code of what a call throws; null if it throws nothing. */

@@ -1,7 +1,7 @@
 /**
  * Runs the plugin in one peer: opens its store, applies its follow graph, and closes both.
  */
-import { GossipError, misuse, wrongOption } from '../../base/errors.js'
+import { GossipError, messageOf, misuse, reportable, wrongOption } from '../../base/errors.js'
 import { isObject } from '../../base/json.js'
 import { limits } from '../../base/limits.js'
 import { ignore } from '../../base/pull.js'
@@ -76,7 +76,7 @@ export class PluginInstance {
       this.#graph === null ? nobody : this.#isLoaded ? this.#graph.blockersOf(id) : null
     const show = (problem: Problem): void => this.#show(problem)
     this.connections.open({ core, name, delayMs, random: more.random ?? Math.random, hiddenFrom, warn: show })
-    void loading?.then(() => this.connections.call(), (error: Error) => this.#giveUp(error))
+    void loading?.then(() => this.connections.call(), (error: unknown) => this.#giveUp(reportable(error)))
     return { store, me }
   }
 
@@ -123,10 +123,11 @@ export class PluginInstance {
   }
 
   /** Warns of the first error of each code, unless the store has a listener for errors. */
-  #show({ code = '', message }: Problem): void {
+  #show(problem: Problem): void {
+    const { code = '' } = problem
     if (this.#store?.hasListeners('error') === true || this.#shown.has(code)) return
     this.#shown.add(code)
-    warn(message)
+    warn(messageOf(problem))
   }
 }
 

@@ -95,7 +95,7 @@ export class OwnPipeline {
   causeOfNoFrame(error: Error | null): Error | null {
     const row = rowOf(error)
     const cause = error?.cause as SessionError | undefined
-    if (tlsCode.test(cause?.code ?? '')) return failedTls({ why: textOf(cause), cause })
+    if (typeof cause?.code === 'string' && tlsCode.test(cause.code)) return failedTls({ why: textOf(cause), cause })
     if (this.#bytesIn === 0) return row === noHello && this.#isRead ? silentServer({ ms: this.limits.helloMs }) : null
     if (isGossipError(error) && row !== noHello && row !== brokenConnection) return null
     const why = row === noHello ? 'the decoder waited for more' : error === null || row ? 'the connection ended' : textOf(error)

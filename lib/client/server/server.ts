@@ -8,7 +8,7 @@
 import { kinds, type Do, type Kind } from '../../protocol/wire/client-messages.js'
 import { InboundLimits, type InboundLimit } from '../../protocol/dial/inbound-limits.js'
 import { Link } from '../../protocol/dial/link.js'
-import { isGossipError, misuse, type GossipError } from '../../base/errors.js'
+import { isGossipError, misuse, reportable, type GossipError } from '../../base/errors.js'
 import { keylessClient, silentClient } from '../../base/connection-failures.js'
 import { watchNames } from '../../host/core/watch-names.js'
 import type { Store } from '../../host/store/store.js'
@@ -161,7 +161,7 @@ export class ClientServer implements ClientSessionContext {
   /** A client chooses the value that `write` gets, and must not end the process by an odd one. */
   readonly #onAuthorizeError = (error: unknown): void => {
     if (this.store.core.emitError(error)) return
-    this.#warnOnce('authorize', `authorize threw, so a client was refused: ${String(error)}`)
+    this.#warnOnce('authorize', `authorize threw, so a client was refused: ${String(reportable(error))}`)
   }
 
   #warnOnce(topic: 'journal' | 'authorize', message: string): void {

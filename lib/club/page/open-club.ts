@@ -1,6 +1,7 @@
 /**
  * Implements `openClub`: follows the link in the address, sets the clock, and opens the account.
  */
+import { messageOf } from '../../base/errors.js'
 import type { GivenLimits } from '../../../index.js'
 import { call, check, checkOptions, text, whole, type Rules } from '../../base/option-rules.js'
 import { warn } from '../../base/warn.js'
@@ -74,7 +75,7 @@ export async function openClub(options: ClubOptions): Promise<Club> {
 
 /** Version 0.9.0 did not check the options, and joined as soon as the browser had an invitation. */
 export async function startClub(options: ClubOptions, { joinsUnasked }: { joinsUnasked: boolean }): Promise<Club> {
-  const { user = 'me', confirmSwitch = refuseSwitch, onError = ({ message }) => warn(message) } = options
+  const { user = 'me', confirmSwitch = refuseSwitch, onError = (error) => warn(messageOf(error)) } = options
   if (browser.isSecureContext !== true) throw new Refusal(400, 'This page needs HTTPS, or the address localhost.', 'no-https')
   browser.addEventListener('hashchange', () => linkIn(browser.location.hash) !== null && browser.location.reload())
   const link = takeLinkFromAddress()

@@ -12,6 +12,7 @@
  *    has done nothing wrong, and most such handlers exit. A write in a listener of Node's WebSocket
  *    skips that handler too, but is reported.
  */
+import { reportable } from '../../base/errors.js'
 import { warn } from '../../base/warn.js'
 
 class Cancelled extends Error {
@@ -68,7 +69,7 @@ function isLateWrite(error: unknown): error is Error {
 }
 
 function report(error: unknown): void {
-  const text = error instanceof Error ? error.stack ?? error.message : String(error)
+  const text = error instanceof Error ? error.stack ?? error.message : String(reportable(error))
   const place = text.match(/^ +at .*/gm)?.join() ?? ''
   if (reportedPlaces.has(place)) return
   reportedPlaces.add(place)

@@ -4,6 +4,7 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { reportable } from '../../base/errors.js'
 import type { OwnBytes } from '../../base/base64.js'
 import { parseJson } from '../../base/parse-json.js'
 import { warn } from '../../base/warn.js'
@@ -104,7 +105,7 @@ function refusalOf(error: unknown): Answer {
 }
 
 function log(error: unknown): void {
-  warn(`A request to the club's pub has failed: ${error instanceof Error ? error.stack : String(error)}`)
+  warn(`A request to the club's pub has failed: ${error instanceof Error ? error.stack : String(reportable(error))}`)
 }
 
 /** Resolves with a request's body. Refuses it as soon as it has more than `bytesMax`, and ends it if it stands still. */

@@ -5,6 +5,7 @@
  * also join without one, by `?invitation=` in the address, as it did in version 0.8.0.
  */
 import type { IncomingMessage } from 'node:http'
+import { reportable } from '../../base/errors.js'
 import type { Stranger } from '../../../index.js'
 import { warn } from '../../base/warn.js'
 import { identityOf, type Identity } from '../../entries/signed.js'
@@ -51,7 +52,7 @@ export class SyncGate {
     try {
       await this.members.admit(identity, { isNew: true })
     } catch (error) {
-      warn(`The club's pub could not admit the program ${identity}: ${String(error)}`)
+      warn(`The club's pub could not admit the program ${identity}: ${String(reportable(error))}`)
       if (error instanceof Refusal) this.reauthorize() // Somebody else has taken the last place.
     }
   }

@@ -1,7 +1,7 @@
 /**
  * Words the warnings about data that does not arrive, for programs without a listener.
  */
-import { isGossipError, shown } from '../../base/errors.js'
+import { isGossipError, messageOf, shown } from '../../base/errors.js'
 import { warnOnce } from '../../base/warn.js'
 import type { Gap } from '../../protocol/events/topic-readers.js'
 import { refusalOf } from '../waits/why-waiting.js'
@@ -49,8 +49,15 @@ export function warnOfObstacle(core: Core, { host, obstacle }: PeerView): void {
   if (obstacle === 'expired') warnOnce(core, obstacle, text, hintAt('obstacle'))
 }
 
-export function warnOfJournal(core: Core, error: Error): void {
-  const { message } = error
+export function warnOfJournal(core: Core, error: unknown): void {
+  // The writer retries such a batch, but the host goes on taking writes.
+  if (error === undefined) {
+    const problem = `the journal of ${
+      shown(core.host)
+    } has called back with undefined, so the same entries are written again and again`
+    return warnOnce(core, 'done', `${problem}. Call done(null) after a success, and done(error) after a failure.`)
+  }
+  const message = messageOf(error)
   // Other codes, such as `ERR_LOCKED`, name their own remedy.
   const remedy = isGossipError(error) && error.code !== 'ERR_DISK' ? '' : ' Free or repair the disk, and writes will resume.'
   const text = `${shown(core.host)} takes no writes while its journal cannot be written: ${message.replace(/\.$/, '')}.${remedy}`

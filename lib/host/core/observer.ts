@@ -1,6 +1,7 @@
 /**
  * Passes what a replica and its sessions report on to the core's subscribers, events and pending waits.
  */
+import { reportable } from '../../base/errors.js'
 import type { GossipListener } from '../../protocol/sync/listener.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Core } from './core.js'
@@ -35,7 +36,7 @@ export function observerOf(core: Core): GossipListener {
       reviewAcks(session)
       if (!session.isHidden) core.notify('sync', core.peer(session))
     },
-    disconnect: (session, error) => disconnected(core, session, error),
+    disconnect: (session, error) => disconnected(core, session, error === null ? null : reportable(error)),
     refused: (session, code, count, by) => core.notify('refused', { peer: core.peer(session), code, count, by }),
     obstacle: (session) => core.notify('obstacle', core.peer(session)),
     differ: (session, count) => core.notify('differs', { peer: core.peer(session), count }),

@@ -4,6 +4,7 @@
  * Several report it with an error, even between two frames. That error would be taken for a wrong
  * codec, although the peer has only left, or was a health check.
  */
+import { reportable } from '../../base/errors.js'
 import { brokenConnection } from '../../base/connection-failures.js'
 
 /** The errors of pull-length-prefixed, secret-handshake and muxrpc for missing bytes. */
@@ -17,6 +18,6 @@ export function errorOfInputEnd(error: Error, hasFrame: boolean): Error | null {
   // pull-length-prefixed wants one more byte, for the length of the next frame.
   if (error.message === 'stream ended with:0 but wanted:1') return null
   // pull-json-doubleline and pull-ndjson parse the incomplete rest.
-  const isCut = error.name === 'SyntaxError' || cutMessage.test(error.message)
+  const isCut = error.name === 'SyntaxError' || cutMessage.test(reportable(error).message)
   return isCut && hasFrame ? brokenConnection({ why: 'its data ended too early', cause: error }) : error
 }

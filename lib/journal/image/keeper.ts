@@ -13,7 +13,7 @@
  * 6. An image must not end a process that would run without it: none is written when memory is short
  *    (memory-check.ts), or after a crash during an image (crash-loop-guard.ts).
  */
-import { isGossipError } from '../../base/errors.js'
+import { isGossipError, messageOf, reportable } from '../../base/errors.js'
 import { trace } from '../../base/trace.js'
 import { Names, type Name } from '../../protocol/log/names.js'
 import type { Each, Logging } from '../../protocol/persistence/journal.js'
@@ -194,7 +194,7 @@ export class ImageKeeper implements Images {
       })
       return this.#draft
     } catch (error) {
-      this.#trace('wrote no image', String(error))
+      this.#trace('wrote no image', String(reportable(error)))
       return undefined
     }
   }
@@ -344,7 +344,7 @@ export class ImageKeeper implements Images {
 function reasonOf(error: unknown): string {
   // A failed read speaks of the journal, and has the system's error as its cause.
   const failure = isGossipError(error) ? error.cause ?? error : error
-  if (!(failure instanceof Error)) return String(failure)
+  if (!(failure instanceof Error)) return messageOf(failure)
   return 'syscall' in failure ? `it cannot be read: ${failure.message}` : failure.message
 }
 

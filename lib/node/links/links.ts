@@ -12,7 +12,7 @@ import { Dial, type DialOptions } from '../../protocol/dial/dial.js'
 import type { CloseReason, Link, LinkEnd, LinkMessage } from '../../protocol/dial/link.js'
 import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
 import { BoundedMap } from '../../base/bounded-map.js'
-import type { GossipError } from '../../base/errors.js'
+import { reportable, type GossipError } from '../../base/errors.js'
 import { nameInUse } from '../../base/connection-failures.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Connection } from '../../transport/connection.js'
@@ -232,7 +232,7 @@ export class Links {
     } catch (error) {
       turnAway(connection, 'full')
       if (link.uri === null) this.node.emit('refused', 'peersMax', link.address)
-      this.ended(link, { error: error as Error, left: false, mirrored: false })
+      this.ended(link, { error: reportable(error), left: false, mirrored: false })
     }
   }
 

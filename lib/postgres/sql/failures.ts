@@ -1,7 +1,7 @@
 /**
  * Turns the errors of PostgreSQL and of its driver into coded errors with a remedy.
  */
-import { GossipError, isGossipError, type GossipErrorCode } from '../../base/errors.js'
+import { GossipError, isGossipError, messageOf, reportable, type GossipErrorCode } from '../../base/errors.js'
 import { schemaVersion } from './schema.js'
 
 const rights =
@@ -43,7 +43,8 @@ const remedies: readonly (readonly [RegExp, GossipErrorCode, string])[] = [
 
 /** Returns the SQLSTATE or system code of a driver's error, or an empty text. */
 export function stateOf(error: unknown): string {
-  return (error as { code?: string } | undefined)?.code ?? ''
+  const { code } = reportable(error) as { code?: unknown }
+  return typeof code === 'string' ? code : ''
 }
 
 /** Whether a result of `failureOf` may pass by itself, because the database is starting. */
@@ -60,7 +61,8 @@ export function isTlsFailure(error: Error): boolean {
 /** `label` names the database, without a password. */
 export function failureOf(cause: unknown, label: string): GossipError {
   if (isGossipError(cause)) return cause
-  const { code: state = '', message } = cause as Error & { code?: string }
+  const state = stateOf(cause)
+  const { message = state || messageOf(cause) } = reportable(cause) as Partial<Error>
   const [, code = 'ERR_DISK', remedy = ''] = remedies.find(([pattern]) => pattern.test(`${state} ${message}`)) ?? []
   // A failed dial of several addresses has no message.
   return new GossipError(code, `PostgreSQL (${label}) cannot be used: ${message || state}. ${remedy}`.trimEnd(), { cause })

@@ -2,7 +2,7 @@
  * Implements `rooms.accept`: checks each client against the host's limits, and hands it to the
  * `RoomServer` of its room.
  */
-import { shown, wrongOption, type GossipError } from '../../base/errors.js'
+import { reportable, shown, wrongOption, type GossipError } from '../../base/errors.js'
 import { checkOptions, flag, hasCalls, text } from '../../base/option-rules.js'
 import { subprotocol } from '../../protocol/wire/client-messages.js'
 import { copyOfCarrier, type Connection } from '../../transport/connection.js'
@@ -76,7 +76,8 @@ export class RoomClients implements Clients {
       else this.#place(name, client, canCreate, isKnown)
     } catch (error) {
       turnAway(client, rooms.isClosed ? 'close' : 'disk')
-      if (!rooms.isClosed) rooms.report('refused', refusedError('ERR_DISK', `the storage has failed (${String(error)})`), name)
+      if (!rooms.isClosed)
+        rooms.report('refused', refusedError('ERR_DISK', `the storage has failed (${String(reportable(error))})`), name)
     }
   }
 

@@ -4,7 +4,7 @@
  * The index uses the database as a store's journal does. The keys of a room begin with `room!`, the
  * name in hex, and `!`.
  */
-import { GossipError } from '../../base/errors.js'
+import { GossipError, messageOf } from '../../base/errors.js'
 import { warn } from '../../base/warn.js'
 import { openLevel, type LevelOptions } from '../../journal/level/open.js'
 import { compactLevel, type LevelDatabase, type LevelEncodings, type LevelOperation } from '../../journal/level/level-journal.js'
@@ -85,13 +85,13 @@ async function move(db: LevelDatabase, from: string, to: string | null): Promise
     })
     await db.batch(operations, { ...encodings, sync: true })
   } catch (cause) {
-    const problem = `the room "${from}" cannot be ${to === null ? 'removed' : 'renamed'}: ${(cause as Error).message}`
+    const problem = `the room "${from}" cannot be ${to === null ? 'removed' : 'renamed'}: ${messageOf(cause)}`
     throw new GossipError('ERR_DISK', `${problem}; nothing was changed.`, { cause })
   }
   // LevelDB keeps removed values in its files. Peers can have empty rooms removed at will, so only cells are worth a compaction.
   if (!operations.some(({ key }) => cellPattern.test(key))) return
-  await compactLevel(partOf(db, prefixOf(from)), '!', '~').catch(({ message }: Error) => {
-    warn(`the database could not be compacted: ${message}; its files may hold values of the former room "${from}".`)
+  await compactLevel(partOf(db, prefixOf(from)), '!', '~').catch((cause: unknown) => {
+    warn(`the database could not be compacted: ${messageOf(cause)}; its files may hold values of the former room "${from}".`)
   })
 }
 

@@ -6,7 +6,8 @@
  */
 import { misuse, type GossipError } from '../../base/errors.js'
 import { promiseOf } from '../../host/core/journal-closer.js'
-import type { Entry, Journal } from '../../protocol/persistence/journal.js'
+import { callJournal } from '../../protocol/persistence/call-journal.js'
+import type { Done, Entry, Journal } from '../../protocol/persistence/journal.js'
 import { GatedJournal } from './gated-journal.js'
 import { changedError, changedRooms, hasData, isChanged, lostIndexError } from './index-check.js'
 import { headEntry, readRows, rowKey, rowValue, type RoomRow } from './index-entries.js'
@@ -73,7 +74,7 @@ export class RoomIndex {
       return index
     } catch (error) {
       journal.source = null
-      await promiseOf((done) => journal.close(done)).catch(() => {})
+      await journalCall((done) => journal.close(done)).catch(() => {})
       throw error
     }
   }
@@ -178,7 +179,7 @@ export class RoomIndex {
     try {
       await this.#flush()
     } finally {
-      await promiseOf((done) => this.#journal.close(done))
+      await journalCall((done) => this.#journal.close(done))
     }
   }
 
@@ -222,8 +223,9 @@ export class RoomIndex {
     this.#unsaved = new Set()
     this.#isQueued = false
     try {
-      if (this.#isRewriteDue) await promiseOf((done) => this.#journal.rewrite(done))
-      else if (names.size > 0) await promiseOf((done) => this.#journal.write([...names].map((name) => this.#entryOf(name)), done))
+      if (this.#isRewriteDue) await journalCall((done) => this.#journal.rewrite(done))
+      else if (names.size > 0)
+        await journalCall((done) => this.#journal.write([...names].map((name) => this.#entryOf(name)), done))
       this.#isRewriteDue = false
     } catch (error) {
       for (const name of names) this.#unsaved.add(name)
@@ -235,4 +237,8 @@ export class RoomIndex {
     const row = this.#rows.get(name)
     return [rowKey(name), row === undefined ? null : rowValue(row)]
   }
+}
+
+function journalCall(call: (done: Done) => unknown): Promise<void> {
+  return promiseOf((done) => callJournal(call, done))
 }

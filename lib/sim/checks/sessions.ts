@@ -4,7 +4,7 @@
  *
  * Broken connections and timeouts are allowed, because the simulated network causes them.
  */
-import { isGossipError } from '../../base/errors.js'
+import { isGossipError, reportable } from '../../base/errors.js'
 import type { GossipErrorCode } from '../../base/errors.js'
 import type { Store } from '../../host/store/store.js'
 import type { SimHost } from '../host.js'
@@ -39,5 +39,5 @@ function isNetworkError(error: Error): boolean {
 function unexpectedErrors({ name, errors }: SimHost): string[] {
   return errors
     .filter((error) => !isGossipError(error))
-    .map((error) => `${name} emitted an error that is not a GossipError: ${String(error)}`)
+    .map((error) => `${name} emitted an error that is not a GossipError: ${String(reportable(error))}`)
 }

@@ -1,6 +1,7 @@
 /**
  * Runs the tests for one type of stream, each with a new stream.
  */
+import { reportable } from '../../base/errors.js'
 import type { Source } from '../../base/pull.js'
 import { SourceProbe, SourceEnded } from './source-probe.js'
 
@@ -34,7 +35,7 @@ export class Suite<Subject extends Trying> {
     } catch (error) {
       const problem = error instanceof SourceEnded
         ? 'could not be tried, as the source had ended by itself'
-        : `threw ${String(error)}`
+        : `threw ${String(reportable(error))}`
       this.faults.push(`${when}: ${problem}`)
     } finally {
       await subject.close?.()

@@ -8,7 +8,7 @@
  * 5. A return to the tab begins the next turn at once. So the status shows lost writes until the next write.
  * 6. While there is no node, the status has an error, unless the turn is making progress or waits for `options`.
  */
-import { GossipError, type SessionError } from '../../../base/errors.js'
+import { GossipError, messageOf, reportable, type SessionError } from '../../../base/errors.js'
 import { Published } from '../../../base/published.js'
 import { ignore } from '../../../base/pull.js'
 import { warn } from '../../../base/warn.js'
@@ -84,7 +84,7 @@ export class NodeRunner {
 
   #begin(): void {
     this.#isUsedAgain = this.#turn !== null
-    this.#turn ??= this.#takeTurn().catch((error: Error) => this.#fail(error)).finally(() => {
+    this.#turn ??= this.#takeTurn().catch((error: unknown) => this.#fail(reportable(error))).finally(() => {
       this.#turn = null
       if (this.#isUsedAgain && !this.#isClosed) this.#begin()
     })
@@ -226,7 +226,7 @@ export class NodeRunner {
 
   /** The next turn replaces the state, perhaps before the user has seen it. So the console has the error too. */
   #fail(error: Error): void {
-    warn(`keepNode: ${error.message}`)
+    warn(`keepNode: ${messageOf(error)}`)
     this.#wait(error)
   }
 
