@@ -1,7 +1,7 @@
 /**
  * Runs the plugin in one peer: opens its store, applies its follow graph, and closes both.
  */
-import { GossipError, messageOf, misuse, reportable, wrongOption } from '../../base/errors.js'
+import { GossipError, isGossipError, messageOf, misuse, reportable, wrongOption } from '../../base/errors.js'
 import { isObject } from '../../base/json.js'
 import { limits } from '../../base/limits.js'
 import { ignore } from '../../base/pull.js'
@@ -119,15 +119,14 @@ export class PluginInstance {
 
   #report(error: Error): void {
     this.#store?.core.emitError(error)
-    this.#show(error)
+    this.#show(isGossipError(error) ? error : { message: `ssb-friends has failed: ${messageOf(error)}` })
   }
 
   /** Warns of the first error of each code, unless the store has a listener for errors. */
-  #show(problem: Problem): void {
-    const { code = '' } = problem
+  #show({ code = '', message }: Problem): void {
     if (this.#store?.hasListeners('error') === true || this.#shown.has(code)) return
     this.#shown.add(code)
-    warn(messageOf(problem))
+    warn(message)
   }
 }
 
