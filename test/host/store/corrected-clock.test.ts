@@ -92,3 +92,39 @@ test('writes nothing for each name, and emits expire at the real time, when the 
   await machine.run(60_000)
   t.equal(events, 100)
 })
+
+test('keeps an expired value for its grace, and emits expire, when the clock passes its expiry during a sweep', (t) => {
+  for (let readsBefore = 0; readsBefore < 10; readsBefore += 1) {
+    const clock = new Clock()
+    let [readsLeft, events] = [Infinity, 0]
+    const now = (): number => clock.date() + (readsLeft-- > 0 ? 0 : 1)
+    const store = storeAt(clock, 'ann', { now }).on('expire', () => events += 1)
+    const visits = store.counter('visits')
+    // The sweep comes at the first expiry, and finds a name that has one millisecond left.
+    visits.increment(5, { expire: store.now() + 1_000 })
+    visits.extend(store.now() + 1_001)
+    clock.run(999)
+    readsLeft = readsBefore
+    clock.run(1_000)
+    t.equal(events, 1)
+    visits.increment(1, { expire: store.now() + 1_000 })
+    t.equal(visits.value, 6)
+  }
+  t.end()
+})
+
+test('loses no row when a wrong clock has jittered around the expiries', (t) => {
+  const clock = new Clock()
+  let [isWrong, seed] = [false, 1]
+  const aheadMs = (): number => 97_000 + (seed = seed * 48_271 % 2_147_483_647) % 4_000
+  const store = storeAt(clock, 'ann', { now: () => clock.date() + (isWrong ? aheadMs() : 0) })
+  const list = records(store, 'row/')
+  for (let i = 0; i < 20; i += 1) list.insert({ board: 1 }, { expire: store.now() + 100_000 })
+  isWrong = true
+  const count = follow(list.where('board', 1).count, (rows) => rows)
+  clock.run(1_000)
+  isWrong = false
+  clock.run(61_000)
+  t.deepEqual([list.value.length, count()], [20, 20])
+  t.end()
+})
