@@ -12,7 +12,7 @@
  * A cause is a text of this package, never one of a peer. So strangers can neither fill the log,
  * nor grow the set of causes.
  */
-import { isGossipError, type GossipError, type SessionError } from './errors.js'
+import { isGossipError, reportable, type GossipError, type SessionError } from './errors.js'
 import { closedSoon, failedStage, noConnection, noWebSocket, rowOf } from './connection-failures.js'
 import { warnOnce } from './warn.js'
 
@@ -36,7 +36,7 @@ export type Warning = { host: object; subject: string; hint: string }
 
 /** Records that an error has reached those whom it concerns, so that it brings no warning. */
 export function markHeard(error: unknown): void {
-  if (error instanceof Object) heardErrors.add(error)
+  if (typeof error === 'object' && error !== null) heardErrors.add(error)
 }
 
 /** Records that a stage has answered a frame with this abort, as `pull.map` does if its encoder throws. */
@@ -83,7 +83,7 @@ export function isLost({ code }: SessionError): boolean {
 /** Whether an error, of Node or of this package, says that a dial found no server. */
 export function isServerMissing(error: unknown): boolean {
   const row = rowOf(error)
-  return row === noConnection || row === noWebSocket || noServerCodes.includes((error as SessionError | null | undefined)?.code)
+  return row === noConnection || row === noWebSocket || noServerCodes.includes((reportable(error ?? '') as SessionError).code)
 }
 
 function isMistake(given: SessionError): boolean {

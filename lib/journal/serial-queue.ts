@@ -2,7 +2,7 @@
  * Code that file and Level journals share: a queue that runs one operation at a time, and two
  * checks at the start.
  */
-import { GossipError, messageOf } from '../base/errors.js'
+import { GossipError, isGossipError, messageOf } from '../base/errors.js'
 import type { Done, Durable, Journal } from '../protocol/persistence/journal.js'
 
 export class SerialQueue {
@@ -37,7 +37,7 @@ export class SerialQueue {
   }
 
   #faultOf(cause: unknown): GossipError {
-    if (cause instanceof GossipError) return cause
+    if (isGossipError(cause)) return cause
     const message = `${this.what} could not be written: ${messageOf(cause)}; the data stays in memory, and the write is retried.`
     return new GossipError('ERR_DISK', message, { cause })
   }

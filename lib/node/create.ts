@@ -1,7 +1,7 @@
 /**
  * Creates nodes in Node.js, with TCP, Unix sockets, WebSockets and journals in folders.
  */
-import { reportable } from '../base/errors.js'
+import { stackOf } from '../base/errors.js'
 import type { AnyEvents, EventMap } from '../host/bus/bus.js'
 import type { WithSigned } from '../host/core/signed-part.js'
 import type { OnlySchema, Schema } from '../base/schema.js'
@@ -19,7 +19,7 @@ export const nodePlatform: Platform = {
   journal: (folder, limits) => journalIn(folder, { limits }),
   // Node prints no stack if it is given the error itself.
   warn: (error) => {
-    process.emitWarning(String(error instanceof Error ? error.stack : reportable(error)), 'PullGossipWarning')
+    process.emitWarning(stackOf(error), 'PullGossipWarning')
   }
 }
 

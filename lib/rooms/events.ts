@@ -1,7 +1,7 @@
 /**
  * Defines what rooms tell their user: events, and the rooms that are not in sync yet.
  */
-import { shown, type GossipError, type SessionError } from '../base/errors.js'
+import { isError, messageOf, shown, type GossipError, type SessionError } from '../base/errors.js'
 import { EventNameCheck } from '../base/event-name-check.js'
 import type { ClockAlarm } from '../host/core/events.js'
 import type { Filling } from '../host/core/history-watch.js'
@@ -73,7 +73,7 @@ export const roomsEvents = /* @__PURE__ */ new EventNameCheck<RoomsEvents, { rea
     clock: ({ warnings }, { message }, name) => warnings.tell('clock', name, message),
     reopen: 'news',
     close: 'news',
-    error: ({ warnings }, error, name) => warnings.tell('error', name, error instanceof Error ? error.message : shown(error))
+    error: ({ warnings }, error, name) => warnings.tell('error', name, isError(error) ? messageOf(error) : shown(error))
   },
   'The events about peers are on the store of each room.'
 )

@@ -1,7 +1,7 @@
 /**
  * Defines the connection that all transports provide, and its errors.
  */
-import { GossipError, isGossipError, reasonIn } from '../base/errors.js'
+import { GossipError, isGossipError, reasonIn, reportable } from '../base/errors.js'
 import { isServerMissing } from '../base/failure-warnings.js'
 import { brokenConnection, noConnection } from '../base/connection-failures.js'
 import type { Duplex } from '../base/pull.js'
@@ -64,7 +64,7 @@ export function unreached(cause: unknown): GossipError {
 
 /** Returns the message of an error. An AggregateError has none, so its parts are joined. */
 export function whyOf(cause: unknown): string {
-  const { errors, message, name } = Object(cause) as Partial<AggregateError>
+  const { errors, message, name } = reportable(cause ?? '') as Partial<AggregateError>
   const causes: unknown[] = Array.isArray(errors) ? errors : []
   const texts = [[...new Set(causes.map(whyOf))].join(', '), message, name, cause]
   return texts.find((text): text is string => typeof text === 'string' && text !== '') ?? 'it was closed'

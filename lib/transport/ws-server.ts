@@ -5,7 +5,7 @@ import type { IncomingMessage, Server } from 'node:http'
 import type { Server as HttpsServer } from 'node:https'
 import { isIP } from 'node:net'
 import { subprotocol } from '../protocol/wire/client-messages.js'
-import { GossipError, misuse, reportable } from '../base/errors.js'
+import { GossipError, isError, misuse, reportable } from '../base/errors.js'
 import { notAdmitted } from '../base/connection-failures.js'
 import { limits } from '../base/limits.js'
 import { http, https, tls } from './lazy-builtins.js'
@@ -65,7 +65,7 @@ export async function listenForWebSockets(
       user = await admit(request)
       if (user === false) throw new Error('this page may not connect')
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(reportable(error))
+      const why = isError(error) ? error.message : String(reportable(error))
       // Unread data would delay the close, so it is discarded.
       connection.source(new Error(why), () => {})
       // A close reason may have at most 123 bytes.

@@ -4,6 +4,19 @@
 import test, { type Test, type TestOptions } from 'tape'
 import { warningsIn } from './warnings.js'
 
+/** Immer's drafts are such proxies, once their function has returned. */
+const revoked = Proxy.revocable({}, {})
+revoked.revoke()
+
+/** Returns an error whose getters of these properties throw. */
+function errorWithout(...keys: string[]): Error {
+  const get = (): never => {
+    throw new TypeError('Cannot read the response')
+  }
+  // V8 reads the message when `stack` is first used.
+  return keys.reduce((error, key) => Object.defineProperty(error, key, { get }), Object.assign(new Error('odd'), { stack: '' }))
+}
+
 const values: Record<string, unknown> = {
   undefined,
   null: null,
@@ -11,7 +24,10 @@ const values: Record<string, unknown> = {
   'a symbol': Symbol('odd'),
   'an object without a prototype': Object.create(null),
   'a list that has no text': [Symbol('odd')],
-  'an object with odd fields': { message: Symbol('odd'), code: Symbol('odd'), name: Object.create(null) }
+  'an object with odd fields': { message: Symbol('odd'), code: Symbol('odd'), name: Object.create(null) },
+  'a revoked proxy': revoked.proxy,
+  'an error whose message throws': errorWithout('message'),
+  'an error whose other getters throw': errorWithout('code', 'stack', 'cause', 'errors')
 }
 
 export type OddFailure = {

@@ -13,7 +13,7 @@ import {
   silentServer,
   undecodedBytes
 } from '../../base/connection-failures.js'
-import { isGossipError, shown, type SessionError } from '../../base/errors.js'
+import { isGossipError, reportable, shown, type SessionError } from '../../base/errors.js'
 import type { Limits } from '../../base/limits.js'
 import { ignore, type Abort, type Duplex, type Source } from '../../base/pull.js'
 import { withoutUserAndQuery } from '../../base/redact-address.js'
@@ -61,7 +61,7 @@ export async function dialled(dial: OwnDial, signal: AbortSignal): Promise<Conne
  * code, and not from a socket. They may still pass, as the TypeError of a `fetch` does.
  */
 function rejectionOf(cause: unknown): Error {
-  const isFromCode = [ReferenceError, TypeError, SyntaxError, RangeError].some((sort) => cause instanceof sort)
+  const isFromCode = [ReferenceError, TypeError, SyntaxError, RangeError].some((sort) => reportable(cause) instanceof sort)
   return (isFromCode ? rejectedDial : noConnection)({ why: textOf(cause), cause })
 }
 
@@ -94,8 +94,8 @@ export class OwnPipeline {
    */
   causeOfNoFrame(error: Error | null): Error | null {
     const row = rowOf(error)
-    const cause = error?.cause as SessionError | undefined
-    if (typeof cause?.code === 'string' && tlsCode.test(cause.code)) return failedTls({ why: textOf(cause), cause })
+    const cause = reportable(error?.cause) as SessionError
+    if (typeof cause.code === 'string' && tlsCode.test(cause.code)) return failedTls({ why: textOf(cause), cause })
     if (this.#bytesIn === 0) return row === noHello && this.#isRead ? silentServer({ ms: this.limits.helloMs }) : null
     if (isGossipError(error) && row !== noHello && row !== brokenConnection) return null
     const why = row === noHello ? 'the decoder waited for more' : error === null || row ? 'the connection ended' : textOf(error)
@@ -125,6 +125,6 @@ export class OwnPipeline {
 
 /** An error of the user's code may quote an address with its token, or an invalid one whose password has a slash. */
 function textOf(cause: unknown): string {
-  const text = cause instanceof Object ? whyOf(cause) : shown(cause)
+  const text = Object(cause) === cause ? whyOf(cause) : shown(cause)
   return withoutUserAndQuery(text.replace(/\/\/\S*@/g, '//')).replace(/\.?\s*$/, '')
 }

@@ -12,7 +12,7 @@
  *    has done nothing wrong, and most such handlers exit. A write in a listener of Node's WebSocket
  *    skips that handler too, but is reported.
  */
-import { reportable } from '../../base/errors.js'
+import { isError, stackOf } from '../../base/errors.js'
 import { warn } from '../../base/warn.js'
 
 class Cancelled extends Error {
@@ -60,7 +60,7 @@ function isFromAdapter({ code, stack = '' }: NodeJS.ErrnoException): boolean {
 }
 
 function isLateWrite(error: unknown): error is Error {
-  if (!(error instanceof Error)) return false
+  if (!isError(error)) return false
   if (error instanceof Cancelled || error.cause instanceof Cancelled) return true
   const { code, message, stack = '' } = error as NodeJS.ErrnoException
   // `new Response(nodeStream)` drops the reason of a cancel, so Node makes up an error.
@@ -69,7 +69,7 @@ function isLateWrite(error: unknown): error is Error {
 }
 
 function report(error: unknown): void {
-  const text = error instanceof Error ? error.stack ?? error.message : String(reportable(error))
+  const text = stackOf(error)
   const place = text.match(/^ +at .*/gm)?.join() ?? ''
   if (reportedPlaces.has(place)) return
   reportedPlaces.add(place)

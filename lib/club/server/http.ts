@@ -4,7 +4,7 @@
 import { once } from 'node:events'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { reportable } from '../../base/errors.js'
+import { isError, stackOf } from '../../base/errors.js'
 import type { OwnBytes } from '../../base/base64.js'
 import { parseJson } from '../../base/parse-json.js'
 import { warn } from '../../base/warn.js'
@@ -46,7 +46,7 @@ export async function listen(port: number | string, address: string): Promise<Li
       .then((answered) => send(answered, response))
       .catch((error: unknown) => {
         // A route's stream has failed, or its `Refusal` has a status that HTTP does not have.
-        if (!(error instanceof Refusal)) log(error)
+        if (!(isError(error) && error instanceof Refusal)) log(error)
         response.destroy()
       })
   })
@@ -96,7 +96,7 @@ async function send({ status, headers, body }: Answer, response: ServerResponse)
 function refusalOf(error: unknown): Answer {
   // The log has this already (disk-space.ts).
   if (isUnwritable(error)) return refusalOf(new Refusal(507, "The pub's disk is full. Tell the operator.", 'pub-full'))
-  if (!(error instanceof Refusal)) {
+  if (!(isError(error) && error instanceof Refusal)) {
     log(error)
     return refusalOf(new Refusal(500, 'The pub has a problem. Its log says more.', 'pub-failed'))
   }
@@ -105,7 +105,7 @@ function refusalOf(error: unknown): Answer {
 }
 
 function log(error: unknown): void {
-  warn(`A request to the club's pub has failed: ${error instanceof Error ? error.stack : String(reportable(error))}`)
+  warn(`A request to the club's pub has failed: ${stackOf(error)}`)
 }
 
 /** Resolves with a request's body. Refuses it as soon as it has more than `bytesMax`, and ends it if it stands still. */

@@ -14,10 +14,11 @@ const cutMessage = /^(stream ended with:|unexpected hangup|unexpected end of par
  * Returns null for a normal end, `ERR_RESET` for a cut frame, and any other error unchanged.
  * `hasFrame` says that a frame was decoded before, which shows that the codecs match.
  */
-export function errorOfInputEnd(error: Error, hasFrame: boolean): Error | null {
+export function errorOfInputEnd(end: Error, hasFrame: boolean): Error | null {
+  const error = reportable(end)
   // pull-length-prefixed wants one more byte, for the length of the next frame.
   if (error.message === 'stream ended with:0 but wanted:1') return null
   // pull-json-doubleline and pull-ndjson parse the incomplete rest.
-  const isCut = error.name === 'SyntaxError' || cutMessage.test(reportable(error).message)
+  const isCut = error.name === 'SyntaxError' || cutMessage.test(error.message)
   return isCut && hasFrame ? brokenConnection({ why: 'its data ended too early', cause: error }) : error
 }

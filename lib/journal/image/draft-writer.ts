@@ -1,7 +1,7 @@
 /**
  * Writes one image in the background, from the state copy that was taken for it.
  */
-import { reportable } from '../../base/errors.js'
+import { isError, reportable } from '../../base/errors.js'
 import { sliceSteps } from '../../base/slices.js'
 import { unforeseenKey } from '../../host/core/random-ids.js'
 import type { Disk } from '../file/disk.js'
@@ -73,7 +73,7 @@ export class DraftWriter implements ImageDraft {
     const tie = { ...this.options.fingerprint, position, crc }
     this.writing = this.#writeFile(tie).then(() => this.#end(tie), (error: unknown) => {
       removeQuietly(this.disk, partName)
-      this.#end(error instanceof Error ? error : new Error(String(reportable(error))))
+      this.#end(isError(error) ? error : new Error(String(reportable(error))))
     })
   }
 

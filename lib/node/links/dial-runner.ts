@@ -2,6 +2,7 @@
  * Performs the dials of a node. An address may resolve to several IP addresses.
  * The dial tries them in a race, and uses the first connection that opens.
  */
+import { isError } from '../../base/errors.js'
 import type { Time } from '../../base/time.js'
 import type { DialInput } from '../../protocol/dial/actions.js'
 import type { DialAttempt } from '../../protocol/dial/target.js'
@@ -30,7 +31,7 @@ export class DialRunner {
     this.#dial(attempt, controller.signal).then(
       (outcome) => this.#dropIfKnown(outcome, controller.signal, report),
       (error: unknown) => {
-        report({ type: 'dialFailed', attempt, error: error instanceof Error ? error : unreached(error) })
+        report({ type: 'dialFailed', attempt, error: isError(error) ? error : unreached(error) })
       }
     )
   }

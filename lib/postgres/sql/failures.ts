@@ -1,7 +1,7 @@
 /**
  * Turns the errors of PostgreSQL and of its driver into coded errors with a remedy.
  */
-import { GossipError, isGossipError, messageOf, reportable, type GossipErrorCode } from '../../base/errors.js'
+import { GossipError, isError, isGossipError, messageOf, reportable, type GossipErrorCode } from '../../base/errors.js'
 import { schemaVersion } from './schema.js'
 
 const rights =
@@ -49,7 +49,7 @@ export function stateOf(error: unknown): string {
 
 /** Whether a result of `failureOf` may pass by itself, because the database is starting. */
 export function mayBeStarting(error: unknown): boolean {
-  if (!isGossipError(error) || error.code !== 'ERR_DISK' || !(error.cause instanceof Error)) return false
+  if (!isGossipError(error) || error.code !== 'ERR_DISK' || !isError(error.cause)) return false
   return starting.test(`${stateOf(error.cause)} ${error.cause.message}`)
 }
 
