@@ -1,0 +1,75 @@
+/**
+ * Lists the cells and names that a session sends again, regardless of the peer's version vector.
+ */
+import { LazyMap } from '../../base/lazy.js'
+import type { Author } from '../log/author.js'
+import type { Change } from '../log/change.js'
+import type { Log } from '../log/log.js'
+import type { Name } from '../log/names.js'
+import type { Session } from './session.js'
+
+/** A cell to resend, or a whole name if `author` is null. `until` is the log's end at that time. */
+type Resend = { name: Name; author: Author | null; part: string; until: number }
+
+export class Resends {
+  /** Cells by row, and whole names by negative id. */
+  readonly #waiting = new LazyMap<number, Resend>()
+  /** Further names to resend, which a scan must find; null if there are none. */
+  #search: { isMeant: (name: Name) => boolean; until: number } | null = null
+  /** The resend that is in progress; null if there is none. */
+  #current: Generator<Change | null, void, undefined> | null = null
+
+  constructor(private readonly session: Session, private readonly log: Log) {}
+
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0 && (this.#search ?? this.#current) === null
+  }
+
+  has({ row, name }: Change): boolean {
+    return this.#waiting.has(row) || this.#waiting.has(-name.id)
+  }
+
+  addCell({ name, author, part, row }: Change): void {
+    this.#waiting.set(row, { name, author, part, until: this.log.end })
+  }
+
+  addName(name: Name): void {
+    this.#waiting.set(-name.id, { name, author: null, part: '', until: this.log.end })
+  }
+
+  search(isMeant: (name: Name) => boolean): void {
+    this.#search = { isMeant, until: this.log.end }
+  }
+
+  /** Returns the next cell's current change; null for a skipped cell or name, and undefined at the end. */
+  next(): Change | null | undefined {
+    while (!this.isEmpty) {
+      this.#current ??= this.#takeAll()
+      const next = this.#current.next()
+      if (next.done !== true) return next.value
+      this.#current = null
+    }
+    return undefined
+  }
+
+  *#takeAll(): Generator<Change | null, void, undefined> {
+    for (const [key, resend] of this.#waiting) {
+      this.#waiting.delete(key)
+      yield* this.#cellsOf(resend)
+    }
+    const search = this.#search
+    if (search === null) return
+    this.#search = null
+    for (const name of this.log.names) {
+      if (search.isMeant(name)) yield* this.#cellsOf({ name, author: null, part: '', until: search.until })
+      else yield null
+    }
+  }
+
+  *#cellsOf({ name, author, part, until }: Resend): Generator<Change | null, void, undefined> {
+    const cells = author === null ? this.log.cellsOf(name) : [this.log.names.find(name.kind, name.text)?.find(author, part)]
+    for (const change of cells) {
+      yield change !== undefined && (change.arrival <= until || change.from !== this.session.number) ? change : null
+    }
+  }
+}
