@@ -11,7 +11,14 @@ import { Downlink } from './downlink.js'
 import type { CreateHost, MeshHost } from './systems.js'
 
 /** `bytesPerMs` is the rate of each host's downlink. */
-export type Scene = { hosts: number; topology: Topology; valueBytes: number; bytesPerMs: number; hasFrozenRelay: boolean }
+export type Scene = {
+  hosts: number
+  topology: Topology
+  valueBytes: number
+  bytesPerMs: number
+  hasFrozenRelay: boolean
+  isAfterOverload?: boolean
+}
 
 /** The delay of each delivery, and all that the working hosts have received meanwhile. */
 export type Traffic = { delaysMs: number[]; copies: number; bytes: number }
@@ -47,6 +54,7 @@ export class Mesh {
     for (const pair of pairsOf(topology, hosts, this.chance)) this.connect(pair)
     // Small values let each system find its routes first.
     this.write(10, 'warm')
+    if (this.scene.isAfterOverload === true) this.overload()
     if (hasFrozenRelay) this.freezeRelay()
     this.write(20, marker.padEnd(valueBytes, 'x'))
     const deliveries = this.writtenAt.size * (hosts - (hasFrozenRelay ? 2 : 1))
@@ -96,6 +104,13 @@ export class Mesh {
       this.traffic.bytes += chunk.length
       this.traffic.copies += Buffer.from(chunk).toString().split(marker).length - 1
     })
+  }
+
+  /** Writes one and a half times what the lines carry for ten seconds, and then as usual for forty. */
+  private overload(): void {
+    const { bytesPerMs, valueBytes } = this.scene
+    this.write(10, 'x'.repeat(1.5 * bytesPerMs * 1_000 / writesPerSecond))
+    this.write(40, 'x'.repeat(valueBytes))
   }
 
   /** Silences the reader with the shortest line to a writer. Its connections stay open. */

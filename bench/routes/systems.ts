@@ -7,6 +7,7 @@ import type * as Codec from '../../lib/protocol/wire/codec.js'
 import type { Chance } from '../../lib/sim/chance.js'
 import type { VirtualClock } from '../../lib/sim/clock.js'
 import { built } from '../built.js'
+import { hostsOf } from './store-host.js'
 
 type Duplex = { source: Source<Uint8Array>; sink(read: Source<Uint8Array>): void }
 
@@ -52,21 +53,10 @@ class JsonLines<Message> implements Duplex {
   }
 }
 
-const ours: CreateHost = async ({ host, clock, chance, onChange }) => {
+const ours: CreateHost = async (options) => {
   const { createStore } = await built<typeof Main>('index')
   const { doubleline } = await built<typeof Codec>('codec')
-  const store = createStore({ host, time: clock, now: () => Math.floor(clock.date()), random: () => chance.next() })
-  store.on('change', ({ name }, from) => {
-    if (from !== null) onChange(name)
-  })
-  return {
-    write: (name, value) => void store.register(name).write(value),
-    connect() {
-      // Sessions with a frozen host time out, which needs no warning.
-      const stream = store.createStream({ onEnd() {} })
-      return { source: doubleline.stringify()(stream.source), sink: (read) => stream.sink(doubleline.parse()(read)) }
-    }
-  }
+  return hostsOf(createStore, doubleline)(options)
 }
 
 /** EBT has no option for its clock, so the globals of this process are replaced. */

@@ -4,7 +4,7 @@
  */
 import { Bus } from '../host/bus/bus.js'
 import type { AnyEvents, EventMap } from '../host/bus/bus.js'
-import { busFactory, coreOptions } from '../host/bus/options.js'
+import { acknowledgeSoonerInMeshes, busFactory, coreOptions } from '../host/bus/options.js'
 import type { BusOptions, HearOptions } from '../host/bus/options.js'
 import { checkOptions, type Rules } from '../base/option-rules.js'
 import { hostOf } from '../host/core/options.js'
@@ -71,6 +71,7 @@ export function createBus<E extends EventMap<E> = AnyEvents>(options: NodeBusOpt
     transports: { [schemeOf(transport)]: transport === 'tcp' ? tcp() : transport },
     limits: { inboundMax: peersMax, outboundMax: peersMax, ...limits }
   }, nodePlatform)
+  acknowledgeSoonerInMeshes(node.core, options)
   return new NodeBus<E>(node, schemeOf(transport), { bufferMax, bufferTimeout, replay, echo })
 }
 

@@ -6,7 +6,7 @@
 import { createCore } from '../core/create.js'
 import { sharedCoreOf, type OwnOrShared } from '../core/shared-core.js'
 import { Bus, type AnyEvents, type EventMap } from './bus.js'
-import { busFactory, coreOptions } from './options.js'
+import { acknowledgeSoonerInMeshes, busFactory, coreOptions } from './options.js'
 import type { BusOptions, SharedBusOptions } from './options.js'
 
 /**
@@ -29,5 +29,8 @@ import type { BusOptions, SharedBusOptions } from './options.js'
  */
 export function createBus<E extends EventMap<E> = AnyEvents>(options: OwnOrShared<BusOptions, SharedBusOptions> = {}): Bus<E> {
   const shared = sharedCoreOf(options, busFactory)
-  return new Bus<E>(shared ?? createCore(coreOptions(options)), options, shared === undefined)
+  if (shared !== undefined) return new Bus<E>(shared, options, false)
+  const core = createCore(coreOptions(options))
+  acknowledgeSoonerInMeshes(core, options)
+  return new Bus<E>(core, options, true)
 }

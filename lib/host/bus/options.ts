@@ -37,7 +37,7 @@ export type BusOptions = HearOptions & Omit<CoreOptions, 'host' | 'net' | 'numbe
   channel?: string | undefined
   /** A peer is disconnected after this many milliseconds of silence. Default 60 s. */
   timeout?: number | undefined
-  /** Milliseconds between acknowledgements of received events. Default 1 s. */
+  /** Milliseconds between acknowledgements of received events. Default 1 s, or 50 ms where connections form a cycle. */
   acknowledgeInterval?: number | undefined
   /**
    * The maximum number of open streams. Beyond it, `createStream` throws `ERR_PEERS`. Default
@@ -83,6 +83,14 @@ export const busFactory: Factory<BusOptions, SharedBusOptions> = {
 
 /** The default of `acknowledgeInterval`. */
 const acknowledgeMs = 1_000
+
+/** Lets a bus's own core acknowledge as often as a store where it has several routes, unless the user chose an interval. */
+export function acknowledgeSoonerInMeshes(
+  core: Core,
+  { acknowledgeInterval, limits }: Pick<BusOptions, 'acknowledgeInterval' | 'limits'>
+): void {
+  if ((acknowledgeInterval ?? limits?.haveMs) === undefined) core.replica.sessions.routes.haveMs = defaults.haveMs
+}
 
 /** Converts the options of a bus to the options of its own core. */
 export function coreOptions(options: Omit<BusOptions, keyof HearOptions>): CoreOptions {

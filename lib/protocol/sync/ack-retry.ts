@@ -35,7 +35,7 @@ export class AckRetry {
     if (!session.receives) this.answered(peer, this.#lookedAt)
     // `lag` visits only the authors that have changed, and `#unacknowledged` may visit all.
     const isOverdue = sender.isServed && !this.isHindered && peer.lag > 0 &&
-      this.#unacknowledged(peer, this.#lookedMoves).length > 0
+      this.#unacknowledged(peer, this.#lookedMoves).some((author) => !sender.backlog.heldBack.has(author))
     this.#lookedAt = heartbeat.sentAt
     this.#lookedMoves = log.moves
     if (isOverdue && !sender.ackSender.ackRequest.isOpen) sender.requestAck()

@@ -43,6 +43,16 @@ export class AuthorRoutes {
    * The sessions that lie on a cycle, or lead from an author to one. Only these exchange numbers.
    */
   readonly #exchanges = new LazyMap<Session, Exchange>()
+  /**
+   * Replaces the limit `haveMs` in those sessions, unless it is null. If acknowledgements come later
+   * than peers hold changes back, every peer sends its copy.
+   */
+  haveMs: number | null = null
+
+  /** Returns the shortest time between two acknowledgements in a session. */
+  haveMsOf(session: Session): number {
+    return this.haveMs !== null && this.#exchanges.has(session) ? this.haveMs : session.replica.limits.haveMs
+  }
 
   /** Call when a session has brought a new change. Starts a route if the author has none. */
   arrived(author: Author, session: Session): void {
@@ -50,6 +60,8 @@ export class AuthorRoutes {
     const route = this.#routes.get(author)
     if (route === undefined || !isUsable(route.source)) this.#start(author, session)
     else if (route.source !== session) this.#consider(author, session)
+    else return
+    this.sendBack(author, session)
   }
 
   /** Call when `session` has brought a change that `first` had brought before. */
@@ -61,8 +73,8 @@ export class AuthorRoutes {
     this.#consider(author, session)
     // Of two routes of equal length, the faster one wins.
     if (this.#routes.get(author)?.source === session) this.#consider(author, first, undefined, true)
-    // The other peer may have stopped holding back when the source was late.
-    if (this.#routes.get(author)?.source === first) this.#askAgain(author, session)
+    // Other peers stop holding back when the source is late, but one of them is enough.
+    if (this.outranks(author, first, session)) this.#askAgain(author, session)
   }
 
   /** Call when a peer has told its number for an author. */
@@ -107,18 +119,47 @@ export class AuthorRoutes {
     if (this.#routes.delete(author)) this.#tellAll(author)
   }
 
+  /**
+   * Stops holding back from a source that `other` has overtaken, if no third peer offers a route. In
+   * such a chain of hosts, the wait would add up at each hop back to a failed relay. In a denser mesh,
+   * the source has other peers to help it, and may just be busy.
+   */
+  private sendBack(author: Author, other: Session): void {
+    const source = this.#routes.get(author)?.source
+    if (source === undefined || source === other) return
+    for (const third of this.#exchanges.keys()) {
+      if (third !== source && third !== other && this.#distanceVia(author, third) < Infinity) return
+    }
+    source.sender.backlog.heldBack.request(author, false)
+    source.wake()
+  }
+
+  /** Whether a peer is the source, or nearer than another. The order is strict, so two peers never stop each other. */
+  private outranks(author: Author, one: Session, other: Session): boolean {
+    if (this.#routes.get(author)?.source === one) return true
+    return (this.#distanceVia(author, one) - this.#distanceVia(author, other) || one.number - other.number) < 0
+  }
+
+  /** Asks a peer to hold back, because it has sent a needless copy. */
   #askAgain(author: Author, session: Session): void {
-    const distance = this.#exchanges.get(session)?.told.get(author) ?? 0
-    if (distance > 0) session.sender.ackSender.tell(author, distance)
+    const [route, told] = [this.#routes.get(author), this.#exchanges.get(session)?.told]
+    const number = numberFor(session, route)
+    if (number === 0 || told === undefined) return
+    told.set(author, number)
+    session.sender.ackSender.tell(author, number)
   }
 
   /** Makes a session the author's source, if that gives a shorter route. */
   #consider(author: Author, source: Session, offer = this.#offerOf(author, source) ?? Infinity, winsTie = false): void {
-    const distance = offer + 1 + Math.floor(Math.min(source.heartbeat.rttMinMs, farMs))
+    const distance = offer + lengthOf(source)
     const known = this.#routes.get(author)?.distance ?? Infinity
     if ((winsTie ? distance > known : distance >= known) || !isUsable(source) || author === source.replica.own) return
     this.#routes.set(author, { source, offer, distance })
     this.#tellAll(author)
+  }
+
+  #distanceVia(author: Author, session: Session): number {
+    return (this.#offerOf(author, session) ?? Infinity) + lengthOf(session)
   }
 
   /** Returns a peer's distance from the author; undefined if the peer has not told any. */
@@ -145,18 +186,28 @@ export class AuthorRoutes {
     for (const [session, exchange] of this.#exchanges) this.#tell(author, session, exchange)
   }
 
-  /** Tells a peer its number, if that has changed. An author always sends its changes at once. */
+  /** Tells a peer its number, if that has changed. An author gets its first one from `#askAgain`. */
   #tell(author: Author, session: Session, { told }: Exchange): void {
-    const route = this.#routes.get(author)
-    const { ackSender, backlog, delayMs } = session.sender
-    // The author needs no copy of a change that came by a faster route than its own link.
-    if (isAuthor(session, author)) return backlog.heldBack.request(author, route !== undefined && route.source !== session)
-    const number = route === undefined || route.source === session ? 0 : route.distance + Math.floor(delayMs)
+    const { ackSender, backlog } = session.sender
+    const number = numberFor(session, this.#routes.get(author))
     const before = told.get(author)
+    if (isAuthor(session, author)) {
+      // The author needs no copy of a change that came by a faster route than its own link.
+      backlog.heldBack.request(author, number > 0)
+      if (before === undefined) return
+    }
     if (number === before) return
     told.set(author, number)
     ackSender.tell(author, number, number === 0 && before !== undefined)
   }
+}
+
+function numberFor(session: Session, route: Route | undefined): number {
+  return route === undefined || route.source === session ? 0 : route.distance + Math.floor(session.sender.delayMs)
+}
+
+function lengthOf({ heartbeat }: Session): number {
+  return 1 + Math.floor(Math.min(heartbeat.rttMinMs, farMs))
 }
 
 function isAuthor({ peer }: Session, { host, life }: Author): boolean {

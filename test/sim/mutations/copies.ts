@@ -74,11 +74,11 @@ export const copyMutations: readonly Mutation[] = [
     name: 'the acknowledgement of a later change ends the wait of earlier ones',
     story: () => !sentAfterAck().includes('three'),
     patches: [replace('when the peer has acknowledged held-back changes', (real) =>
-      function() {
+      function(stated) {
         for (const { seqs } of this['generations']) {
           for (const [author, seq] of seqs) if (this['session'].peer?.covers(author, seq) === true) seqs.delete(author)
         }
-        real.call(this)
+        real.call(this, stated)
       })]
   },
   {
@@ -93,9 +93,9 @@ export const copyMutations: readonly Mutation[] = [
     name: 'constant writes put off the full claim for ever',
     story: () => !claimsAllUnderWrites(),
     patches: [replace('when the peer has acknowledged held-back changes', (real) =>
-      function() {
+      function(stated) {
         this.claimAt = Infinity
-        real.call(this)
+        real.call(this, stated)
       })]
   },
   {

@@ -1,0 +1,115 @@
+/**
+ * Tests that a mesh's own copies do not overload its lines, and that failed relays are still passed.
+ */
+import test from 'tape'
+import { Mesh, type Scene } from '../../../bench/routes/mesh.js'
+import { hostsOf } from '../../../bench/routes/store-host.js'
+import { createStore } from '../../../index.js'
+import { doubleline } from '../../../lib/protocol/wire/codec.js'
+import {
+  besideSlowOwnLink,
+  claimMsUnderStream,
+  copiesBehindSilence,
+  delayAlongSilentChain,
+  holdsLargeValue,
+  passWhileHolding,
+  questionMsUnderWrites,
+  sendsAskedBeforeClaim,
+  sentAfterSecondRequest,
+  takeoverMs,
+  trafficOfBuses
+} from '../../sim/busy-line-stories.js'
+import { slow } from '../../support/slow.js'
+
+const busy: Scene = { hosts: 8, topology: 'random:4', valueBytes: 4_000, bytesPerMs: 125, hasFrozenRelay: false }
+const scenes: Record<string, Scene> = {
+  'all downlinks are 80 % full': busy,
+  'half-full downlinks were overloaded for ten seconds': { ...busy, bytesPerMs: 200, isAfterOverload: true }
+}
+
+for (const [name, scene] of Object.entries(scenes)) {
+  test(`delivers one copy within two seconds when ${name}`, slow, async (t) => {
+    for (const seed of [1, 2, 3, 4, 5]) {
+      const { copies, delaysMs } = await new Mesh(scene, seed).play(hostsOf(createStore, doubleline))
+      const [each, maxMs] = [copies / delaysMs.length, Math.max(...delaysMs)]
+      t.ok(each <= 1.1 && maxMs <= 2_000, `seed ${seed}: ${each.toFixed(2)} copies, at most ${maxMs.toFixed()} ms`)
+    }
+  })
+}
+
+const takeovers: [keyof typeof takeoverMs, string, number, number][] = [
+  ['healthy', 'within half a second when the line was empty', 350, 500],
+  ['queued', 'later when changes were queued', 700, 1_500],
+  ['queuedLong', 'within one and a half seconds when the queue was long', 700, 1_500],
+  ['queuedLightly', 'within half a second when little waits behind a queue', 350, 500],
+  ['copied', 'within half a second when its last copies passed quickly', 350, 500],
+  ['overloaded', 'not for seconds when its last copies were stuck', 3_000, Infinity],
+  ['recovered', 'within half a second when an overload is over', 350, 500]
+]
+
+for (const [history, name, leastMs, mostMs] of takeovers) {
+  test(`takes over a route ${name}`, (t) => {
+    const ms = takeoverMs[history]()
+    t.ok(ms >= leastMs && ms <= mostMs, `${ms} ms`)
+    t.end()
+  })
+}
+
+test('holds a value back for longer when it is large', (t) => {
+  t.ok(holdsLargeValue())
+  t.end()
+})
+
+test('stops sending overdue changes when the peer asks for a wait again', (t) => {
+  t.deepEqual(sentAfterSecondRequest(), [])
+  t.end()
+})
+
+test('makes full claims under a heavy stream, and sooner when the peer has a gap', slow, (t) => {
+  const [gapMs, wholeMs] = [claimMsUnderStream(true), claimMsUnderStream(false, 45_000)]
+  t.ok(gapMs <= 5_100, `${gapMs} ms with a gap`)
+  t.ok(wholeMs > 6_000 && wholeMs < Infinity, `${wholeMs} ms without`)
+  t.end()
+})
+
+test('sends the question of an audit when changes are always held back', slow, (t) => {
+  t.ok(questionMsUnderWrites() <= 100)
+  t.end()
+})
+
+test('neither sends nor claims held-back changes in a full pass', (t) => {
+  t.deepEqual([...new Set(passWhileHolding())], [9], 'it claims the other author')
+  t.ok(sendsAskedBeforeClaim(), 'if the peer asks for them, they precede their claim')
+  t.end()
+})
+
+test('waits once, and not at each hop, when the route through a ring with leaves falls silent', slow, (t) => {
+  t.ok(delayAlongSilentChain() <= 400)
+  t.end()
+})
+
+test('lets only one peer take over when a source falls silent', (t) => {
+  t.equal(copiesBehindSilence(), 1)
+  t.end()
+})
+
+test('brings one copy when a relay is faster than the link of the writer', (t) => {
+  const { copies, cutMs } = besideSlowOwnLink()
+  t.equal(copies, 1)
+  t.ok(cutMs <= 50, `${cutMs.toFixed()} ms once the relay is gone`)
+  t.end()
+})
+
+test('brings each event once when buses with default options form a cycle', (t) => {
+  t.ok(trafficOfBuses(3).copies <= 1.1)
+  t.ok(trafficOfBuses(2).acks <= 1.2, 'without a cycle, a bus acknowledges once a second')
+  t.end()
+})
+
+test('keeps the interval of acknowledgements in a cycle when the user has set it', (t) => {
+  for (const options of [{ acknowledgeInterval: 1_000 }, { limits: { haveMs: 1_000 } }]) {
+    const { acks } = trafficOfBuses(3, options)
+    t.ok(acks <= 1.5, `${acks.toFixed(1)} a second, with the claims behind copies`)
+  }
+  t.end()
+})
