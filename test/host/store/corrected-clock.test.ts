@@ -128,3 +128,18 @@ test('loses no row when a wrong clock has jittered around the expiries', (t) => 
   t.deepEqual([list.value.length, count()], [20, 20])
   t.end()
 })
+
+test('asks for one search of the expiries when the clock steps back many times in one turn', (t) => {
+  const tasksAfter = (steps: number): number => {
+    const clock = new Clock()
+    let [aheadMs, tasks] = [0, 0]
+    const store = storeAt(clock, 'ann', { now: () => clock.date() + aheadMs })
+    store.counter('n').increment(1, { expire: store.now() + 100_000 })
+    clock.run(100)
+    Object.assign(clock, { soon: () => tasks += 1 })
+    for (let step = 0; step < steps; step += 1) for (aheadMs of [2_000, 0]) void store.counter('n').value
+    return tasks
+  }
+  t.equal(tasksAfter(100), tasksAfter(1))
+  t.end()
+})
