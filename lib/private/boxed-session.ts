@@ -1,7 +1,7 @@
 /**
  * Stands between a member's session and its stream. It encrypts what leaves, and decrypts what arrives.
  */
-import { GossipError } from '../base/errors.js'
+import { isGossipError } from '../base/errors.js'
 import type { SessionEncryption } from '../host/stream/session-stream.js'
 import type { Session } from '../protocol/sync/session.js'
 import type { Frame } from '../protocol/wire/message.js'
@@ -60,7 +60,7 @@ export class BoxedSession implements SessionEncryption {
   #run<Result>(work: () => Soon<Result>, done: (result: Result | null) => void): void {
     const fail = (error: unknown): null => {
       this.session.fail(error as Error)
-      if (!(error instanceof GossipError)) this.session.replica.listener.fault(error)
+      if (!isGossipError(error)) this.session.replica.listener.fault(error)
       return null
     }
     let result: Soon<Result> | null
