@@ -6,12 +6,15 @@ import { VirtualClock } from '../../lib/sim/clock.js'
 import { measure, mesh, warmUp, type Load } from './copy-counts.js'
 import { namesIn, relay, ring } from './copy-stories.js'
 import type { Message } from './link.js'
-import { made } from './world.js'
+import { hello, made, World } from './world.js'
 
 const stepMs = 50
 
-/** The reader acknowledges `lateMs` late, or never. With `hasGap`, it also states a range. */
-type Phase = { ms: number; lateMs?: number; changes?: number; hasGap?: boolean; echoMs?: number }
+/**
+ * The reader acknowledges `lateMs` late, or never. With `hasGap`, it also states a range. It answers
+ * pings after `echoMs`, and with `isBusy` it reports another author meanwhile.
+ */
+type Phase = { ms: number; lateMs?: number; changes?: number; hasGap?: boolean; echoMs?: number; isBusy?: boolean }
 
 /** When the relay first sent a held-back change or a full claim, in ms since the phase began. */
 type Sent = { copyMs: number; claimMs: number }
@@ -26,7 +29,7 @@ export function streamPast(...phases: Phase[]): Sent {
   let sent: Sent = { copyMs: Infinity, claimMs: Infinity }
   let seq = 1
   reader.session.heartbeat.ask(world.now)
-  for (const { ms, lateMs = Infinity, changes = 20, hasGap = false, echoMs = 0 } of phases) {
+  for (const { ms, lateMs = Infinity, changes = 20, hasGap = false, echoMs = 0, isBusy = false } of phases) {
     sent = { copyMs: Infinity, claimMs: Infinity }
     reader.say({ a: { 'held~1': seq }, j: { 'held~1': 5_000 } })
     for (let at = 0; at < ms; at += stepMs) {
@@ -41,6 +44,7 @@ export function streamPast(...phases: Phase[]): Sent {
         if (y === true) sent.claimMs = Math.min(sent.claimMs, at)
         if (Array.isArray(t)) due.push({ at: world.now + echoMs, frame: { t: [Math.round(world.now), t[0], 0] } })
       }
+      if (isBusy) reader.say({ a: { 'sent~1': 1 } })
       for (const one of due.splice(0)) {
         if (one.at <= world.now) reader.say(one.frame)
         else due.push(one)
@@ -54,7 +58,8 @@ export function streamPast(...phases: Phase[]): Sent {
 const healthy: Phase = { ms: 1_000, lateMs: 100 }
 const queued: Phase = { ms: 1_000, lateMs: 300 }
 const frozen: Phase = { ms: 3_000 }
-const overloaded: Phase = { ms: 2_000, echoMs: 1_000 }
+const paused: Phase = { ms: 2_000, echoMs: 1_000 }
+const overloaded: Phase = { ...paused, isBusy: true }
 
 /** How long the relay waits for a source that has frozen, after different histories. */
 export const takeoverMs = {
@@ -63,6 +68,7 @@ export const takeoverMs = {
   queuedLong: (): number => streamPast(healthy, queued, { ms: 2_000, lateMs: 800 }, frozen).copyMs,
   queuedLightly: (): number => streamPast(healthy, queued, { ...frozen, changes: 1 }).copyMs,
   copied: (): number => streamPast(healthy, { ms: 2_000 }, frozen).copyMs,
+  paused: (): number => streamPast(healthy, paused, frozen).copyMs,
   overloaded: (): number => streamPast(healthy, overloaded, frozen).copyMs,
   recovered: (): number => streamPast(healthy, overloaded, { ...healthy, ms: 6_000 }, frozen).copyMs
 }
@@ -116,6 +122,23 @@ export function passWhileHolding(frames = 0, asks = false): unknown[] {
 export function sendsAskedBeforeClaim(): boolean {
   const orders = Array.from({ length: 14 }, (_, frames) => passWhileHolding(frames, true))
   return orders.every((order) => order.includes('held') && order.indexOf('held') < order.indexOf(2))
+}
+
+/**
+ * Forty cells are rewritten faster than the reader takes them. A held-back change is overdue again
+ * and again, and the reader keeps asking for a wait. Returns whether the last cell ever arrives.
+ */
+export function sendsLastCellDespiteReleases(): boolean {
+  const { world, reader, feed } = relay()
+  const names = Array.from({ length: 40 }, (_, i) => `hot ${i}`)
+  let seq = 1
+  for (let step = 0; step < 300; step += 1) {
+    for (const name of names) feed(name === 'hot 10' ? made(1, [step + 2], [name]) : made(2, [seq += 1], [name]))
+    reader.say({ a: { 'held~1': 1 }, j: { 'held~1': 5_000 } })
+    const frame = reader.session.pull(world.run(100).now)
+    if (namesIn([frame ?? []].flat() as Message[]).includes('hot 39')) return true
+  }
+  return false
 }
 
 const oneWriter: Load = { rate: 20, turns: 20, writers: 1, what: 'changes' }
@@ -184,17 +207,40 @@ export function trafficOfBuses(hosts: number, options: BusOptions = {}): { copie
   }
 }
 
-/** Returns how long an audit's question waits on a link that always holds back some changes. */
-export function questionMsUnderWrites(): number {
-  const network = mesh({ hosts: 3, latencyMs: () => 20 })
-  let [askedAt, sentAt] = [0, Infinity]
-  measure(network, { ...oneWriter, rate: 200, turns: 500 }, (turn) => {
-    const { store } = network.host('h1')
-    const [session] = store.core.replica.sessions.with('h2')
-    if (turn === 200) {
-      askedAt = network.clock.now()
-      void store.counter('asked').read({ peers: 'all' }).catch(() => {})
-    } else if (turn > 200 && session?.audit.nextAt === Infinity) sentAt = Math.min(sentAt, network.clock.now())
-  })
-  return sentAt - askedAt
+/** A reader's shortest route stalls, and stays slow. Returns the copies then, and the delay a minute after it has healed. */
+export function besideLateSource(): { copies: number; healedMs: number } {
+  const network = ring(5)
+  const setDelay = (ms: number): void => {
+    for (const link of network.between('h1', 'h2')) link['pipeOptions'].latencyMs = () => ms
+  }
+  setDelay(1_000)
+  measure(network, { ...oneWriter, turns: 10 })
+  setDelay(50)
+  measure(network, { ...oneWriter, turns: 140 })
+  const { copies } = measure(network, oneWriter)
+  setDelay(1)
+  network.run(60_000)
+  measure(network, oneWriter)
+  return { copies, healedMs: measure(network, oneWriter).maxMs }
+}
+
+/**
+ * A host holds back a value of `bytes`, and its reader sends an audit message: a caller's question, or
+ * a part of a comparison. Returns how soon the answer comes.
+ */
+export function auditAnswerMs(bytes: number, isQuestion: boolean): number {
+  const world = new World()
+  const host = world.host('relay')
+  const [feeder, reader] = [world.probe(host), world.probe(host)]
+  feeder.say(hello('feeder'), { a: {}, y: true }, made([1, 'held~1'], [1], ['first'])).hear()
+  reader.say(hello('reader', 'other', { f: reader.hear()[0]?.['f'] }), { a: { 'held~1': 1 }, j: { 'held~1': 5_000 }, y: true })
+    .hear()
+  feeder.say(made(1, [2], ['large'], ['x'.repeat(bytes)], 'other'))
+  reader.hear()
+  reader.say(isQuestion ? { g: [0, 1], r: ['first', ['counter']] } : { g: [0, 1], p: [['', '']] })
+  for (let ms = 0; ms < 3_000; ms += stepMs) {
+    if (reader.hear().some((message) => 'g' in message && !('t' in message))) return ms
+    world.run(stepMs)
+  }
+  return Infinity
 }

@@ -202,9 +202,14 @@ export class Audit {
     return at < Infinity && this.active ? at : Infinity
   }
 
+  /** Whether a caller at either end waits for the next message. */
+  get isAwaited(): boolean {
+    return this.questions.ready.length > 0 || this.answers.isDue
+  }
+
   get #dueAt(): number {
     const { countAt } = this.checksums
-    if (this.messages.length + this.questions.ready.length > 0 || this.answers.isDue) return -Infinity
+    if (this.messages.length > 0 || this.isAwaited) return -Infinity
     if (this.#replying !== null) return Math.max(countAt, this.#scanAt)
     return this.#isPingDue ? countAt : Infinity
   }

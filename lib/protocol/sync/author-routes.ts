@@ -16,14 +16,20 @@
  * and all peers send at once again. The author's next change starts a new route. So loops end, and
  * an author that is gone causes no traffic.
  *
+ * If a source stays behind a peer that has taken over, both send every change, and that can keep a
+ * line overloaded. So that peer becomes the source for a while. Such a *detour* keeps the distance.
+ *
  * A wrong route costs time or copies, never a change. Networks without a cycle have no routes.
  */
 import { LazyMap } from '../../base/lazy.js'
 import type { Author } from '../log/author.js'
 import type { Session } from './session.js'
 
-/** `offer` is the source's distance from the author, and `distance` is this host's. */
-type Route = { source: Session; offer: number; distance: number }
+/**
+ * `offer` is the source's distance from the author, and `distance` is this host's. Since `lateSince`, the
+ * source has brought only late copies. `endsAt` is null unless the route is a detour.
+ */
+type Route = { source: Session; offer: number; distance: number; lateSince: number | null; endsAt: number | null }
 
 /** The last numbers that a peer has told this host (`offers`), and that this host has told it. */
 type Exchange = { offers: Map<Author, number>; told: Map<Author, number> }
@@ -36,6 +42,12 @@ const assumedOffer = 1_000
 
 /** A larger offer counts as none, so that every distance stays a safe integer. */
 const offerMax = 1_000_000
+
+/** A source may be late this long. One that was only paused catches up sooner. */
+const lateMsMax = 3_000
+
+/** Each change of the source costs copies, so a detour stays this long. */
+const detourMs = 60_000
 
 export class AuthorRoutes {
   readonly #routes = new LazyMap<Author, Route>()
@@ -60,7 +72,7 @@ export class AuthorRoutes {
     const route = this.#routes.get(author)
     if (route === undefined || !isUsable(route.source)) this.#start(author, session)
     else if (route.source !== session) this.#consider(author, session)
-    else return
+    else return this.sourceWon(author, route)
     this.sendBack(author, session)
   }
 
@@ -71,8 +83,8 @@ export class AuthorRoutes {
     this.#exchangeOf(first)
     this.arrived(author, first)
     this.#consider(author, session)
-    // Of two routes of equal length, the faster one wins.
-    if (this.#routes.get(author)?.source === session) this.#consider(author, first, undefined, true)
+    const route = this.#routes.get(author)
+    if (route?.source === session && first !== session) this.sourceLost(author, route, first)
     // Other peers stop holding back when the source is late, but one of them is enough.
     if (this.outranks(author, first, session)) this.#askAgain(author, session)
   }
@@ -134,6 +146,25 @@ export class AuthorRoutes {
     source.wake()
   }
 
+  /** Call when the source has brought a change first. Ends a detour whose time is up. */
+  private sourceWon(author: Author, route: Route): void {
+    route.lateSince = null
+    if (route.endsAt === null || route.source.heartbeat.heardAt < route.endsAt) return
+    route.endsAt = null
+    for (const other of this.#exchanges.keys()) this.#consider(author, other, undefined, true)
+  }
+
+  /** Call when the source has brought a change after `first`. Begins a detour if that goes on. */
+  private sourceLost(author: Author, route: Route, first: Session): void {
+    const [now, offer] = [route.source.heartbeat.heardAt, this.#offerOf(author, first) ?? Infinity]
+    if (now < (route.endsAt ?? now) || offer === Infinity || !isUsable(first)) return
+    route.lateSince ??= now
+    // Of two routes of equal length, the faster one wins immediately.
+    if (now < route.lateSince + lateMsMax) return this.#consider(author, first, offer, true)
+    this.#routes.set(author, { ...route, source: first, offer, lateSince: null, endsAt: now + detourMs })
+    this.#tellAll(author)
+  }
+
   /** Whether a peer is the source, or nearer than another. The order is strict, so two peers never stop each other. */
   private outranks(author: Author, one: Session, other: Session): boolean {
     if (this.#routes.get(author)?.source === one) return true
@@ -154,7 +185,7 @@ export class AuthorRoutes {
     const distance = offer + lengthOf(source)
     const known = this.#routes.get(author)?.distance ?? Infinity
     if ((winsTie ? distance > known : distance >= known) || !isUsable(source) || author === source.replica.own) return
-    this.#routes.set(author, { source, offer, distance })
+    this.#routes.set(author, { source, offer, distance, lateSince: null, endsAt: null })
     this.#tellAll(author)
   }
 

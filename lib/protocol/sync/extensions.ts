@@ -56,6 +56,7 @@ export const noAudit: SessionAudit = {
   open: 0,
   doubt: null,
   nextAt: Infinity,
+  isAwaited: true,
   greet() {},
   begin() {},
   checksum: () => undefined,

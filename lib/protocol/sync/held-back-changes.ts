@@ -78,6 +78,11 @@ export class HeldBackChanges {
     return this.generations.some(({ supersedesOthers }) => supersedesOthers)
   }
 
+  /** Whether a release might add to a queue. */
+  get isLineBusy(): boolean {
+    return this.#allowedMs >= heldMs / 2
+  }
+
   /** Notes that a full claim was made. */
   claimed(): void {
     this.claimAt = Infinity
@@ -126,6 +131,7 @@ export class HeldBackChanges {
   /** Call when the peer has stated some entries. Ends the wait of the changes that its vector now covers. */
   acknowledge(stated: readonly VectorEntry[]): void {
     const { generations, generations: [oldest], session: { peer, heartbeat, replica } } = this
+    this.allowance?.heard(heartbeat.heardAt)
     if (this.authors.size > 0) this.#hasGap ||= stated.some(({ dots }) => dots.length > 0)
     if (oldest === undefined) return
     for (const { seqs } of generations) {
@@ -168,6 +174,7 @@ export class HeldBackChanges {
   }
 
   private get isClaimWorthwhile(): boolean {
+    if (!this.session.sender.backlog.live) return false
     return this.#hasGap || this.#savedBytes >= savingsFactor * (this.#bytes - harmlessBytes)
   }
 

@@ -39,6 +39,8 @@ export class QueueAllowance {
   #behindAt = 0
   /** When the copies were sent whose ping is not answered yet; `Infinity` if there are none. */
   #copiedAt = Infinity
+  /** When the peer's first vector since those copies arrived. Until then, it may just have been paused. */
+  #awakeAt = Infinity
 
   constructor(private readonly heartbeat: Heartbeat) {}
 
@@ -70,14 +72,20 @@ export class QueueAllowance {
   copied(bytes: number, now: number): void {
     if (bytes <= harmlessBytes) return
     this.#copiedAt = now
+    this.#awakeAt = Infinity
     this.heartbeat.ask(now + 1)
+  }
+
+  /** Call at each vector of the peer. */
+  heard(now: number): void {
+    this.#awakeAt = Math.min(this.#awakeAt, now)
   }
 
   /** Call at each ping of the peer. */
   echoed(now: number): void {
     const { echoedTo, rttMinMs } = this.heartbeat
     if (echoedTo <= Math.round(this.#copiedAt)) return
-    const occupiedMs = Math.max(0, now - this.#copiedAt - rttMinMs - jitterMs)
+    const occupiedMs = Math.max(0, now - Math.max(this.#copiedAt + rttMinMs, this.#awakeAt) - jitterMs)
     this.#backoffMs = Math.min(this.#backoffMs + backoffFactor * occupiedMs, backoffMsMax)
     this.#behindAt = now
     this.#copiedAt = Infinity

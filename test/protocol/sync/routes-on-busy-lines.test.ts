@@ -7,14 +7,16 @@ import { hostsOf } from '../../../bench/routes/store-host.js'
 import { createStore } from '../../../index.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import {
+  auditAnswerMs,
+  besideLateSource,
   besideSlowOwnLink,
   claimMsUnderStream,
   copiesBehindSilence,
   delayAlongSilentChain,
   holdsLargeValue,
   passWhileHolding,
-  questionMsUnderWrites,
   sendsAskedBeforeClaim,
+  sendsLastCellDespiteReleases,
   sentAfterSecondRequest,
   takeoverMs,
   trafficOfBuses
@@ -43,6 +45,7 @@ const takeovers: [keyof typeof takeoverMs, string, number, number][] = [
   ['queuedLong', 'within one and a half seconds when the queue was long', 700, 1_500],
   ['queuedLightly', 'within half a second when little waits behind a queue', 350, 500],
   ['copied', 'within half a second when its last copies passed quickly', 350, 500],
+  ['paused', 'within half a second when the peer was only paused', 350, 500],
   ['overloaded', 'not for seconds when its last copies were stuck', 3_000, Infinity],
   ['recovered', 'within half a second when an overload is over', 350, 500]
 ]
@@ -72,14 +75,28 @@ test('makes full claims under a heavy stream, and sooner when the peer has a gap
   t.end()
 })
 
-test('sends the question of an audit when changes are always held back', slow, (t) => {
-  t.ok(questionMsUnderWrites() <= 100)
+test('answers an audit when changes are held back, but later if they are large and no caller waits', (t) => {
+  t.ok(auditAnswerMs(10, false) <= 50, 'behind a small value')
+  t.ok(auditAnswerMs(16_000, true) <= 50, 'for a caller')
+  const ms = auditAnswerMs(16_000, false)
+  t.ok(ms > 50 && ms <= 2_000, `${ms} ms otherwise`)
+  t.end()
+})
+
+test('leaves a source that stays late, and returns to it when it is fast again', (t) => {
+  const { copies, healedMs } = besideLateSource()
+  t.deepEqual([copies, Math.round(healedMs)], [1, 2])
   t.end()
 })
 
 test('neither sends nor claims held-back changes in a full pass', (t) => {
   t.deepEqual([...new Set(passWhileHolding())], [9], 'it claims the other author')
   t.ok(sendsAskedBeforeClaim(), 'if the peer asks for them, they precede their claim')
+  t.end()
+})
+
+test('finishes a full pass when held-back changes are overdue again and again', (t) => {
+  t.ok(sendsLastCellDespiteReleases())
   t.end()
 })
 

@@ -2,6 +2,8 @@
  * Defines planted bugs of the rules that keep copies off busy lines, and that pass a failed relay.
  */
 import {
+  auditAnswerMs,
+  besideLateSource,
   besideSlowOwnLink,
   claimMsUnderStream,
   copiesBehindSilence,
@@ -9,6 +11,7 @@ import {
   holdsLargeValue,
   passWhileHolding,
   sendsAskedBeforeClaim,
+  sendsLastCellDespiteReleases,
   sentAfterSecondRequest,
   takeoverMs,
   trafficOfBuses
@@ -46,6 +49,24 @@ export const busyLineMutations: readonly Mutation[] = [
     name: 'copies are sent again and again to an overloaded line',
     story: () => takeoverMs.overloaded() < Infinity,
     patches: [replace('how the time of copies is measured', nothing)]
+  },
+  {
+    name: 'a pause of the peer is taken for an overload',
+    story: () => takeoverMs.paused() > 500,
+    patches: [replace('how the time of copies is measured', (real) =>
+      function(bytes, now) {
+        real.call(this, bytes, now)
+        this.heard(now)
+      })]
+  },
+  {
+    name: 'each release begins a full pass again',
+    story: () => !sendsLastCellDespiteReleases(),
+    patches: [replace('when held-back changes are sent', (real) =>
+      function() {
+        real.call(this)
+        if (this['pass'] !== null) this['pass'].starts = 1
+      })]
   },
   {
     name: 'an overload is never forgotten',
@@ -106,6 +127,21 @@ export const busyLineMutations: readonly Mutation[] = [
     name: 'all peers go on sending in place of a silent source',
     story: () => copiesBehindSilence() > 1,
     patches: [replace('which of two peers goes on sending', () => (author, one) => one.peer?.host === author.host)]
+  },
+  {
+    name: 'a late source goes on sending beside the peer that has taken over',
+    story: () => besideLateSource().copies > 1,
+    patches: [replace('what follows when a source is late', nothing)]
+  },
+  {
+    name: 'a detour never ends',
+    story: () => besideLateSource().healedMs > 2.5,
+    patches: [replace('what follows when a source is first', nothing)]
+  },
+  {
+    name: 'an audit in the background sends copies to a busy line',
+    story: () => auditAnswerMs(16_000, false) <= 50,
+    patches: [replace('whether a release might add to a queue', () => () => false)]
   },
   {
     name: 'an author is never asked to hold back',

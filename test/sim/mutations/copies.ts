@@ -86,7 +86,7 @@ export const copyMutations: readonly Mutation[] = [
     story: () => !sendsHeldInPass(),
     patches: [replace('where a full pass starts', () =>
       function() {
-        this['pass'] = { cells: this['log'].cells(), from: this.cursor, end: this['log'].end }
+        this['pass'] = { cells: this['log'].cells(), from: this.cursor, end: this['log'].end, starts: 1 }
       })]
   },
   {
