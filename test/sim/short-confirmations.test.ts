@@ -13,7 +13,7 @@ import { plant, replacerOf } from './plant.js'
 import { seedsOf, testOnce, toldOf } from './seeds.js'
 import { shortConfirmationsHistory } from './short-confirmations.js'
 import { getter, method } from './spot.js'
-import { met } from './world.js'
+import { hello, made, met } from './world.js'
 
 const replace = replacerOf({
   'how a change is stored': method(Log, (it) => it.put),
@@ -39,6 +39,16 @@ function answerToIncompleteVector(isAwaited: boolean): string[] {
   probe.say({ a: { [b.id]: 0 }, d: { [b.id]: [[2, 2]] }, u: 0, y: true })
   world.run(100)
   return probe.hear().flatMap((message) => Object.keys(message))
+}
+
+/** A faster peer has brought the clear of a set, and claimed its add. Returns the lag of the author, which then sends both. */
+function lagAfterLateCopy(): number | undefined {
+  const { world, b, probe } = met()
+  const add = { ...made([1, 'a~1'], [1], ['tags'], [[1, {}]], 'set'), p: ['=x'] }
+  const clear = made([1, 'a~1'], [2], ['tags'], [[0, { 'a~1': 1 }, {}]], 'set')
+  probe.say({ a: {}, y: true }).hear()
+  world.probe(b).say(hello('faster'), clear, { a: { 1: 2 }, u: 1, y: true })
+  return probe.say(add, clear).session.peer?.lag
 }
 
 /** A bug that pings repair a few seconds later has a `story`, which returns true without the bug. */
@@ -71,7 +81,7 @@ const mutations = [
   },
   {
     name: 'a late copy of a dropped change leaves a gap in the vector of its sender',
-    seed: 466,
+    story: () => lagAfterLateCopy() === 0,
     patch: replace('whether the sender of a change holds its seq', (real) =>
       function(outcome, ...rest) {
         return outcome !== 'lacked' && real.call(this, outcome, ...rest)
@@ -104,6 +114,7 @@ test('confirms each write in time, and none too early, when journals are slow an
 
 test('shows no lag when a slower line brings a change that a later one has removed', async (t) => {
   t.equal(await firstFault([466]), null)
+  t.equal(lagAfterLateCopy(), 0)
 })
 
 for (const { name, seed = 1, story, patch } of mutations) {
