@@ -2,7 +2,7 @@
  * Runs code that was written for the released versions with today's package: the examples of their docs, and programs that use each call, option and event.
  * The code must print what those docs say, or what it prints with the released package.
  */
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'tape'
@@ -167,8 +167,11 @@ function runExamples(project: Project, version: Version): void {
   })
   if (pages.length === 0) return
   test(`the examples of ${version} print what they did`, async (t) => {
-    // Examples of different releases use this folder for different sorts of pubs.
-    rmSync(join(today.folder, 'pub'), { recursive: true, force: true })
+    // Examples of different releases give their journals the same names, and expect them to be empty.
+    const folder = join(today.folder, `examples-${version}`)
+    mkdirSync(folder)
+    process.chdir(folder)
+    t.teardown(() => process.chdir(today.folder))
     const { printed, err } = await runGroups(today, pages.map(({ codes }) => codes), 'import')
     // One example lets a stranger without the key connect, which now brings a warning.
     const rest = err.replaceAll(/^.*PullGossipWarning: .*ERR_KEY.*"stranger".*\n(\(Use .*\n)?/gm, '')
