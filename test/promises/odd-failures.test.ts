@@ -2,6 +2,7 @@
  * Tests that a user's function may fail with any value. Journals, PostgreSQL and the adapters have
  * such tests in their own folders.
  */
+import pull from 'pull-stream'
 import { WebSocket } from 'ws'
 import { createStore, integer, link } from '../../index.js'
 import { createClient } from '../../lib/entries/client.js'
@@ -10,6 +11,7 @@ import { createGroups } from '../../lib/entries/groups.js'
 import { memory, ws } from '../../lib/entries/node.js'
 import { createRooms } from '../../lib/entries/rooms.js'
 import { stayConnected } from '../../lib/entries/stream.js'
+import { Club } from '../private/groups.js'
 import { Clock } from '../support/clock.js'
 import { until } from '../support/deadline.js'
 import { listening, memberOf, next, nodeOf } from '../support/nodes.js'
@@ -36,6 +38,20 @@ withOddFailures("ends the session, and emits what was thrown, when a number type
   time.run(1_000)
   t.deepEqual([await settled, errors.map((error) => error === odd.value), alpha.statistics().peers], ['ERR_TIMEOUT', [true], 0])
 })
+
+for (const sort of ['plain', 'private'] as const) {
+  withOddFailures(`ends the session of a ${sort} store, and emits what was thrown, when a lazy decoder fails`, async (t, odd) => {
+    const club = await Club.open()
+    const store = sort === 'private' ? club.member('ann') : createStore({ host: 'ann', time: club.clock })
+    const errors: unknown[] = []
+    let ends = 0
+    store.on('error', (error) => errors.push(error))
+    const frame = Object.defineProperty({}, 't', { get: odd.throws, enumerable: true })
+    pull(pull.values([frame]), store.createStream({ onEnd: () => void (ends += 1) }), pull.onEnd(() => {}))
+    club.clock.run(1_000)
+    t.deepEqual([errors.includes(odd.value), ends], [true, 1])
+  })
+}
 
 for (const sort of ['node', 'rooms', 'groups', 'stayConnected'] as const) {
   for (const part of ['dial', 'source', 'end'] as const) {
