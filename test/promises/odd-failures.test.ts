@@ -46,8 +46,13 @@ for (const sort of ['plain', 'private'] as const) {
     const errors: unknown[] = []
     let ends = 0
     store.on('error', (error) => errors.push(error))
-    const frame = Object.defineProperty({}, 't', { get: odd.throws, enumerable: true })
-    pull(pull.values([frame]), store.createStream({ onEnd: () => void (ends += 1) }), pull.onEnd(() => {}))
+    const frames = [Object.defineProperty({}, 't', { get: odd.throws, enumerable: true })]
+    // The source stays open, so only the failure can end the session.
+    const source: pull.Source<unknown> = (abort, done) => {
+      if (abort) done(abort)
+      else if (frames.length > 0) done(null, frames.pop())
+    }
+    pull(source, store.createStream({ onEnd: () => void (ends += 1) }), pull.onEnd(() => {}))
     club.clock.run(1_000)
     t.deepEqual([errors.includes(odd.value), ends], [true, 1])
   })
