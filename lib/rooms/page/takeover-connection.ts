@@ -2,6 +2,7 @@
  * Implements `connect` of rooms with the option `takeover`. It dials whenever this tab has the rooms.
  */
 import { GossipError, reasonIn } from '../../base/errors.js'
+import { warnOfCallback } from '../../base/warn.js'
 import { checkOptions, span } from '../../base/option-rules.js'
 import { Published } from '../../base/published.js'
 import { Waiters } from '../../base/wait.js'
@@ -68,6 +69,7 @@ export class TakeoverConnection {
   }
 
   close(): void {
+    warnOfCallback('close', arguments)
     this.current.close()
     this.stop()
   }
