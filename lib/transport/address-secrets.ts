@@ -4,7 +4,7 @@
 
 /** Secret values in a query. `password` matches the one before the host name. */
 const secret = /((?:^|[?&])[^=&]*(?:token|key|secret|pass|auth|sig)[^=&]*=)[^&#]+/gi
-const password = /^(\w+:\/\/[^/?#@:]*:)[^/?#@]+(?=@)/
+const password = /^(\w+:\/\/[^/?#@:]*:)[^/?#]+(?=@)/
 
 /** Returns an address that is safe to show. */
 export function withoutSecrets(address: string): string {

@@ -5,7 +5,8 @@
  */
 import { lstatSync, renameSync, rmSync, type Stats } from 'node:fs'
 import net from 'node:net'
-import { misuse, shown } from '../base/errors.js'
+import { misuse } from '../base/errors.js'
+import { shownAddress } from '../base/redact-address.js'
 import { listen, opened, reached } from './ip.js'
 import { duplexOf } from './socket.js'
 import type { Transport } from './transport.js'
@@ -105,5 +106,5 @@ function pathOf(uri: string): string {
   if (path.startsWith('/') && Buffer.byteLength(path) <= pathBytesMax) return path
   if (process.platform === 'win32') throw misuse(notOnWindows)
   const form = `unix:///run/alpha.sock, with a path of at most ${pathBytesMax} bytes`
-  throw misuse(`a Unix socket address must be like ${form}, not ${shown(uri)}`)
+  throw misuse(`a Unix socket address must be like ${form}, not ${shownAddress(uri)}`)
 }

@@ -4,6 +4,7 @@
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { adviceOn, hasCertificate, pemOf } from '../../lib/transport/pem.js'
+import { maskedAddress } from '../../lib/base/redact-address.js'
 import { tls } from '../../lib/transport/tls.js'
 import type { SecuredTransport } from '../../lib/transport/transport.js'
 import { ws, type WebSocketOptions } from '../../lib/transport/ws.js'
@@ -76,13 +77,13 @@ function securedBy(
   }
   const wssAddress = listen.find((address) => /^\s*wss:/i.test(address))
   if (wssAddress !== undefined && cert === undefined) {
-    throw usage(`${wssAddress} needs --tls-cert and --tls-key; or listen at ws:// behind a proxy that has them.`)
+    throw usage(`${maskedAddress(wssAddress)} needs --tls-cert and --tls-key; or listen at ws:// behind a proxy that has them.`)
   }
   if (cert !== undefined && key !== undefined && ca !== undefined) {
     return { tls: tls({ cert, key, ca }), wss: ws({ ...admitted, cert, key, ca }) }
   }
   const tlsAddress = [...listen, ...connect].find((address) => /(^|\|)\s*tls:/i.test(address))
-  if (tlsAddress !== undefined) throw usage(`${tlsAddress} needs --tls-cert, --tls-key and --tls-ca.`)
+  if (tlsAddress !== undefined) throw usage(`${maskedAddress(tlsAddress)} needs --tls-cert, --tls-key and --tls-ca.`)
   return cert === undefined && ca === undefined ? {} : { wss: ws({ ...admitted, cert, key, ca }) }
 }
 

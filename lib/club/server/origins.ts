@@ -3,6 +3,7 @@
  * request's `Host` header is whatever its sender likes.
  */
 import { printable, wrongOption } from '../../base/errors.js'
+import { maskedAddress } from '../../base/redact-address.js'
 import { warn } from '../../base/warn.js'
 import { Refusal } from '../shared/refusal.js'
 
@@ -13,7 +14,7 @@ const warnMs = 600_000
 export function checkedOrigin(given: string): string {
   const url = URL.canParse(given) ? new URL(given) : null
   if (url !== null && /^https?:$/.test(url.protocol) && url.pathname === '/') return url.origin
-  throw wrongOption('"origin" (--origin)', 'like https://club.example.org, without a path', given)
+  throw wrongOption('"origin" (--origin)', 'like https://club.example.org, without a path', maskedAddress(String(given)))
 }
 
 export class Origins {
