@@ -23,7 +23,7 @@ const languages = ['ts', 'sh', 'text']
 
 /** The further languages of each page, and the tests that check them. */
 const checkedElsewhere: Record<string, string[]> = {
-  'README.md': ['js', 'html'], // test/system/streams/manual.test.ts
+  'README.md': ['js', 'html'], // test/system/streams/readme.test.ts
   'docs/recipes/accounts.md': ['js'], // test/system/ssb/accounts.test.ts
   'docs/guide/browsers.md': ['js', 'html'], // test/system/crowded/browser-node.test.ts
   'docs/reference/budgets.md': ['js'], // the same

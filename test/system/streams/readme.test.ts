@@ -1,6 +1,6 @@
 /**
- * Runs the README's programs through what its text promises beyond a first run: a server that is
- * down, a reload, and another codec. manual.test.ts has the first runs.
+ * Runs the README's programs through what its text promises beyond a first run: a peer that is
+ * down, a reload, and another codec. manual.test.ts has the page's first run.
  */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -15,7 +15,7 @@ import { Process } from '../../support/processes.js'
 import { scratchFolder } from '../../support/scratch.js'
 
 // By its address, because this file also runs compiled, from another folder.
-const { install, pack, sh } = await import(
+const { install, pack } = await import(
   new URL('../../support/package.mjs', import.meta.url).href
 ) as typeof import('../../support/package.mjs')
 
@@ -24,7 +24,7 @@ const project = join(folder, 'project')
 const installed = install(process.env['TARBALL'] ?? pack(folder), project)
 cpSync(join(installed, 'pull-net'), join(project, 'node_modules/pull-net'), { recursive: true })
 
-const missing = ['pull-stream', 'ws', '@msgpack/msgpack', 'pull-length-prefixed'].filter((name) => !lend(name))
+const missing = ['pull-stream', 'ws', 'cbor-x', '@msgpack/msgpack', 'pull-length-prefixed'].filter((name) => !lend(name))
 
 /** Lets the project import a package of this repository. Returns false if it is not installed. */
 function lend(name: string): boolean {
@@ -43,7 +43,7 @@ function lend(name: string): boolean {
 async function save(headings: string[], ...edits: [before: string, after: string][]): Promise<string> {
   const place = mkdtempSync(join(project, 'files-'))
   const all: typeof edits = [['4000', String(await freePort())], ['localhost', host], ...edits]
-  for (const { text } of readme.blocks.filter(({ heading }) => headings.includes(heading))) {
+  for (const { text } of readme.blocks.filter(({ heading, language }) => headings.includes(heading) && language !== 'sh')) {
     const name = /^(?:\/\/|<!--) (\S+)/.exec(text)?.[1] ?? ''
     writeFileSync(join(place, name), all.reduce((code, [before, after]) => code.replaceAll(before, after), text))
   }
@@ -51,10 +51,10 @@ async function save(headings: string[], ...edits: [before: string, after: string
 }
 
 /** Starts a file in its own folder, where it keeps its journal. */
-function start(t: Test, place: string, file: string): Process {
+function start(t: Test, place: string, ...words: string[]): Process {
   const before = process.cwd()
   process.chdir(place)
-  const started = new Process(t, [process.execPath, file], process.env)
+  const started = new Process(t, [process.execPath, ...words], process.env, 'pipe')
   process.chdir(before)
   return started
 }
@@ -64,36 +64,62 @@ async function kill(running: Process): Promise<void> {
   await running.end()
 }
 
-test("the README's worker loses no call when its server starts late and is restarted", async (t) => {
-  // The worker counts 20 times as often.
-  const place = await save(['Over TCP with pull-net'], ['1000)', '50)'])
-  const worker = start(t, place, 'worker.mjs')
-  const lastCount = (): number => Number(worker.text.match(/^\d+$/gm)?.at(-1) ?? 0)
-  await worker.says(/^1$/m)
-  for (const round of ['first', 'restarted']) {
-    const offlineCount = lastCount()
-    const server = start(t, place, 'server.mjs')
-    await server.says(/listening/)
-    writeFileSync(join(place, 'reader.mjs'), readerOf(place, offlineCount))
-    t.equal((await start(t, place, 'reader.mjs').end()).code, 0, `the ${round} server gets the calls that it has missed`)
-    await kill(server)
-    await worker.says(new RegExp(`^${lastCount() + 3}$`, 'm'))
-  }
-})
+const overTcp = 'Over TCP with pull-net'
 
-/** The README's client, changed so that it writes nothing, and waits until the server has this count. */
-function readerOf(place: string, count: number): string {
-  const wait = `while (store.counter('calls').value < ${count}) await new Promise((go) => setTimeout(go, 20))`
-  return readFileSync(join(place, 'client.mjs'), 'utf8').replace("store.counter('calls').increment()", wait)
+/** The arguments of the README's three commands, with free ports. */
+async function chain(): Promise<[string[], string[], string[]]> {
+  const text = readme.blocks.find(({ heading, language }) => heading === overTcp && language === 'sh')?.text ?? ''
+  const ports = new Map<string, string>()
+  for (const port of new Set(text.match(/\d+/g))) ports.set(port, String(await freePort()))
+  const [first = [], middle = [], last = []] = text.split('\n').map((line) =>
+    line.split(' ').slice(1).map((word) => ports.get(word) ?? word)
+  )
+  return [first, middle, last]
 }
 
-test("the README's pipe for CBOR counts when only its import is changed to MessagePack", {
+async function allPrint(count: number, ...peers: Process[]): Promise<void> {
+  for (const peer of peers) await peer.says(new RegExp(`^calls: ${count}$`, 'm'))
+}
+
+const withCodecs = {
   skip: lack(missing.length === 0 ? null : `${missing.join(', ')} not installed: npm ci in test/system/streams`)
-}, async (t) => {
-  const place = await save(['Over TCP with pull-net', 'With another codec'], ["'cbor-x'", "'@msgpack/msgpack'"])
-  t.match(readFileSync(join(place, 'pipe.mjs'), 'utf8'), /from '@msgpack\/msgpack'/)
-  await start(t, place, 'server.mjs').says(/listening/)
-  t.deepEqual([1, 2].map(() => sh('node client.mjs', place).trim()), ['1', '2'])
+}
+
+for (const codec of ['pull-gossip/codec', 'cbor-x', '@msgpack/msgpack']) {
+  const isOwn = codec === 'pull-gossip/codec'
+  test(
+    `the README's peers catch up when the middle one is killed and restarted, with ${codec}`,
+    isOwn ? {} : withCodecs,
+    async (t) => {
+      const place = await save(isOwn ? [overTcp] : [overTcp, 'With another codec'], ['cbor-x', codec])
+      t.ok(readFileSync(join(place, 'pipe.mjs'), 'utf8').includes(`from '${codec}'`))
+      const words = await chain()
+      // The last peer dials before anybody listens.
+      const last = start(t, place, ...words[2])
+      await last.says(/Enter/)
+      const [first, middle] = [start(t, place, ...words[0]), start(t, place, ...words[1])]
+      first.type('\n')
+      await allPrint(1, first, middle, last)
+
+      await kill(middle)
+      for (const end of [first, last]) end.type('\n')
+      await allPrint(2, first, last)
+      t.doesNotMatch(first.text + last.text, /calls: 3/, 'only the middle peer connects the ends')
+
+      const restarted = start(t, place, ...words[1])
+      await allPrint(3, first, restarted, last)
+      t.doesNotMatch(first.text + restarted.text + last.text, /calls: [4-9]/, 'no call is counted twice')
+    }
+  )
+}
+
+test("the README's peer fails, and asks for no input, when its port is taken", async (t) => {
+  const [place, [words]] = [await save([overTcp]), await chain()]
+  await start(t, place, ...words).says(/Enter/)
+  const second = start(t, place, ...words)
+  t.notEqual((await second.end()).code, 0)
+  t.match(second.text, /EADDRINUSE/)
+  t.doesNotMatch(second.text, /Enter/)
 })
 
 test("the README's page keeps its clicks when it is reloaded while its hub is down", { skip }, async (t) => {
