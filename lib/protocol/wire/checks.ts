@@ -1,7 +1,7 @@
 /**
  * Validates single values of a frame: counts, strings and lists.
  */
-import { invalidFrame, noDecoder } from '../../base/connection-failures.js'
+import { invalidFrame, noDecoder, noFrame } from '../../base/connection-failures.js'
 import { isObject } from '../../base/json.js'
 import { isCount, tokenBytesMax, uriBytesMax } from '../../base/limits.js'
 import type { Expire } from '../log/expire-time.js'
@@ -15,9 +15,10 @@ export function must(isValid: boolean, what: string): asserts isValid {
   if (!isValid) throw invalidFrame({ what: `an invalid ${what}` })
 }
 
-/** @throws GossipError `ERR_FRAME` for bytes or text, which mean that the caller forgot the decoder. */
+/** @throws GossipError `ERR_FRAME` for bytes, text or undefined, which mean a mistake in the caller's pipeline. */
 export function mustBeDecoded(frame: unknown): void {
   if (typeof frame === 'string' || ArrayBuffer.isView(frame)) throw noDecoder()
+  if (frame === undefined) throw noFrame()
 }
 
 export function areSteps(q: unknown[]): q is number[] {
