@@ -12,6 +12,8 @@ export type Scene = {
   /** How many values are written, and their size. Default: 400 of 250 bytes, which makes 110 kB. */
   notes?: number
   size?: number
+  /** Whether each value has overwritten another, which leaves a gap in the seqs. Default: false. */
+  isEdited?: boolean
   /** How many devices share the line. Default: one. */
   devices?: number
   /** Whether the device has the values. Default: the server has them. */
@@ -119,7 +121,16 @@ function replaceGlobals({ clock }: WorldTime, chance: Chance): () => void {
 
 /** Sets a scene up, and resolves with the result of `watch`, which advances the time. */
 export async function play<Result>(setup: Setup, given: Scene, watch: (play: Play) => Promise<Result>): Promise<Result> {
-  const scene = { notes: 400, size: 250, devices: 1, isUpload: false, cutMs: Infinity, newestFirst: false, ...given }
+  const scene = {
+    notes: 400,
+    size: 250,
+    isEdited: false,
+    devices: 1,
+    isUpload: false,
+    cutMs: Infinity,
+    newestFirst: false,
+    ...given
+  }
   const [time, chance] = [new WorldTime(), new Chance(1)]
   const line = new Line(time.clock, scene.kbit)
   const limits = scene.size > 16_000 ? { bodyBytesMax: scene.size + 100 } : {}
@@ -133,7 +144,10 @@ export async function play<Result>(setup: Setup, given: Scene, watch: (play: Pla
     )
     const devices = await time.wait(Promise.all(Array.from({ length: scene.devices }, async (_, i) => ends.device(`device${i}`))))
     const writer = isUpload ? devices[0] as Device : ends.server
-    for (let i = 0; i < scene.notes; i += 1) writer.write(`note/${i}`, 'x'.repeat(scene.size))
+    for (let i = 0; i < scene.notes; i += 1) {
+      if (scene.isEdited) writer.write(`note/${i}`, 'draft')
+      writer.write(`note/${i}`, 'x'.repeat(scene.size))
+    }
     await time.run(2 * second)
     return await watch(new Play(setup, scene, time, line, ends.server, devices))
   } finally {
