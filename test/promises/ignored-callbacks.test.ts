@@ -2,9 +2,11 @@
  * Tests that a call which never calls a callback says so, and still does its work.
  */
 import test, { type Test } from 'tape'
+import { WebSocket } from 'ws'
 import { createBus, createGossip, createStore } from '../../index.js'
 import { shareWarnings, warnOfCallback } from '../../lib/base/warn.js'
 import { createNode as createPageNode, keepNode } from '../../lib/entries/browser.js'
+import { createClient } from '../../lib/entries/client.js'
 import { startPub } from '../../lib/entries/club-server.js'
 import { createGroups } from '../../lib/entries/groups.js'
 import { createBus as createNodeBus, createNode } from '../../lib/entries/node.js'
@@ -48,6 +50,7 @@ const calls: [method: string, owner: string, create: (t: Test) => object | Promi
   ['close', 'groups', () => createGroups({ folder: scratchFolder(), strictLogout: true })],
   ['close', 'a pub', () => createPub({ host, journal: scratchFolder() })],
   ['close', "a club's pub", () => startPub({ net: 'market', port: 0, folder: scratchFolder() })],
+  ['close', 'a client', () => createClient({ connect: () => new Promise(() => {}), WebSocket })],
   ['close', "a page's node", () => createPageNode({ host })],
   ['close', 'a kept node', (t) => inPage(t, () => keepNode('lunch', () => ({})))],
   ['close', 'rooms with takeover', (t) => inPage(t, () => createPageRooms({ journal: 'ann', takeover }))],
