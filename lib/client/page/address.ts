@@ -1,7 +1,7 @@
 /**
  * Reads the option `connect` of a client.
  */
-import { withoutUserAndQuery } from '../../base/redact-address.js'
+import { maskedAddress } from '../../base/redact-address.js'
 import { wrongOption } from '../../base/errors.js'
 import type { Scope } from './globals.js'
 
@@ -27,5 +27,5 @@ export function urlOf(address: string, { location }: Scope): string {
     if (/^wss?:\/\/[^#]*$/i.test(url)) return url
   } catch {} // Safari 16 has no `URL.canParse`.
   const wanted = 'an address like "wss://example.org/gossip", or in a page "/gossip"'
-  throw wrongOption('connect', wanted, typeof address === 'string' ? withoutUserAndQuery(address) : address)
+  throw wrongOption('connect', wanted, typeof address === 'string' ? maskedAddress(address) : address)
 }
