@@ -16,6 +16,7 @@ export class UrgentChanges {
   /** The log positions between which the changes were checked during this pause. */
   #from = Infinity
   #to = 0
+  #hasWaitingEvent = false
 
   constructor(private readonly session: Session) {}
 
@@ -29,16 +30,18 @@ export class UrgentChanges {
     const clock = replica.clock()
     let waitMs = Infinity
     log.arrivals.after(Math.max(this.#to, backlog.cursor), (change) => {
-      if (change.from !== number) waitMs = Math.min(waitMs, this.waitMsOf(change, clock))
+      if (change.from === number) return true
+      if (change.name.kind === eventKind) this.#hasWaitingEvent = true
+      waitMs = Math.min(waitMs, this.waitMsOf(change, clock))
       return waitMs > 0
     })
     this.#from = backlog.cursor
     this.#to = log.end
-    return waitMs
+    // The peer's own events fill the buffer too, and can push a waiting event out.
+    return this.#hasWaitingEvent && this.isBufferTight() ? 0 : waitMs
   }
 
   private waitMsOf({ name }: Change, clock: number): number {
-    if (name.kind === eventKind && this.isBufferTight()) return 0
     return (endsAt(name) - clock) * lifetimeFraction
   }
 
