@@ -3,6 +3,7 @@
  * down, a reload, and another codec. manual.test.ts has the page's first run.
  */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { build } from 'esbuild'
 import test, { type Test } from 'tape'
@@ -120,6 +121,15 @@ test("the README's peer fails, and asks for no input, when its port is taken", a
   t.notEqual((await second.end()).code, 0)
   t.match(second.text, /EADDRINUSE/)
   t.doesNotMatch(second.text, /Enter/)
+})
+
+test("the README's peer names the port when one of its connections fails", async (t) => {
+  const [place, [words], port] = [await save([overTcp]), await chain(), await freePort()]
+  const stranger = createServer((socket) => socket.on('error', () => {}).resume().end('no JSON\n\n')).listen(port, '127.0.0.1')
+  t.teardown(() => void stranger.close())
+  const peer = start(t, place, ...words, String(port))
+  await peer.says(/has no link to .*\n/)
+  t.match(peer.text, new RegExp(`has no link to peer-${port}`))
 })
 
 test("the README's page keeps its clicks when it is reloaded while its hub is down", { skip }, async (t) => {
