@@ -26,7 +26,7 @@ const contests: Record<string, Contest> = {
   latency: { title: 'Delay of one change, with one every 5 ms; rare changes come every 60 ms, in a new process' },
   ring: { title: 'Eight hosts at 1,000 changes a second, unless a line says 250' },
   saturated: { title: 'Eight hosts at full speed', rates: /./ },
-  routes: { title: 'Simulated meshes on lines of 20 to 150 ms; each run has other lines' },
+  routes: { title: 'Simulated meshes on lines of 20 to 150 ms, without packet loss; each run has other lines' },
   reconnect: { title: 'Bytes of a reconnect; rivals hold a tenth of our names or fewer, but as many writers' },
   lines: { title: 'First sync of pages over slow lines', rates: /pages that finished/, derived: /times the time/ },
   idle: { title: 'An idle connection; rivals hold a hundredth of our names, which we hash once in the first 20 s' },

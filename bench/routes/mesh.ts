@@ -18,6 +18,9 @@ export type Scene = {
   bytesPerMs: number
   hasFrozenRelay: boolean
   isAfterOverload?: boolean
+  isAfterJoin?: boolean
+  /** Whether each write asks for its confirmation. */
+  isConfirmed?: boolean
 }
 
 /** The delay of each delivery, and all that the working hosts have received meanwhile. */
@@ -51,10 +54,16 @@ export class Mesh {
   async play(createHost: CreateHost): Promise<Traffic> {
     const { scene: { hosts, topology, valueBytes, hasFrozenRelay }, clock, traffic } = this
     for (let i = 0; i < hosts; i += 1) await this.start(createHost, nameOf(i))
-    for (const pair of pairsOf(topology, hosts, this.chance)) this.connect(pair)
+    const pairs = pairsOf(topology, hosts, this.chance)
+    const late = pairs.filter((pair) => this.scene.isAfterJoin === true && pair.includes(hosts - 1))
+    for (const pair of pairs.filter((one) => !late.includes(one))) {
+      this.connect(pair)
+      clock.run(this.chance.whole(0, 1_000))
+    }
     // Small values let each system find its routes first.
     this.write(10, 'warm')
     if (this.scene.isAfterOverload === true) this.overload()
+    if (late.length > 0) this.join(late)
     if (hasFrozenRelay) this.freezeRelay()
     this.write(20, marker.padEnd(valueBytes, 'x'))
     const deliveries = this.writtenAt.size * (hosts - (hasFrozenRelay ? 2 : 1))
@@ -93,7 +102,6 @@ export class Mesh {
     far.sink(server.downlink.throttle(there.source))
     near.sink(client.downlink.throttle(back.source))
     this.lines.push({ pair, delayMs, pipes: [there, back] })
-    this.clock.run(this.chance.whole(0, 1_000))
   }
 
   private pipe(from: Source<Uint8Array>, delayMs: number): Pipe {
@@ -113,6 +121,14 @@ export class Mesh {
     this.write(40, 'x'.repeat(valueBytes))
   }
 
+  /** Connects the last host after ten seconds of writes, and writes on for forty. */
+  private join(pairs: readonly Pair[]): void {
+    const value = 'x'.repeat(this.scene.valueBytes)
+    this.write(10, value)
+    for (const pair of pairs) this.connect(pair)
+    this.write(40, value)
+  }
+
   /** Silences the reader with the shortest line to a writer. Its connections stay open. */
   private freezeRelay(): void {
     const fromWriters = this.lines.filter(({ pair }) => Math.min(...pair) < writers && Math.max(...pair) >= writers)
@@ -126,7 +142,9 @@ export class Mesh {
       this.writes += 1
       const name = `n${this.writes}`
       if (value.startsWith(marker)) this.writtenAt.set(name, this.clock.now())
-      this.machines[i % writers]?.host.write(name, value)
+      const host = this.machines[i % writers]?.host
+      host?.write(name, value)
+      if (this.scene.isConfirmed === true) host?.confirm?.()
       this.clock.run(this.chance.span(1_000 / writesPerSecond))
     }
   }

@@ -13,6 +13,7 @@ export function hostsOf(createStore: typeof Main.createStore, doubleline: typeof
     })
     return Promise.resolve({
       write: (name, value) => void store.register(name).write(value),
+      confirm: () => void store.settled(),
       connect() {
         // Sessions with a frozen host time out, which needs no warning.
         const stream = store.createStream({ onEnd() {} })

@@ -11,7 +11,12 @@ import { hostsOf } from './store-host.js'
 
 type Duplex = { source: Source<Uint8Array>; sink(read: Source<Uint8Array>): void }
 
-export type MeshHost = { write(name: string, value: string): void; connect(peer: string, isClient: boolean): Duplex }
+/** `confirm` asks the peers to acknowledge this host's writes. The rivals have no such call. */
+export type MeshHost = {
+  write(name: string, value: string): void
+  confirm?(): void
+  connect(peer: string, isClient: boolean): Duplex
+}
 
 /** `onChange` gets the name of each new change of another host. */
 type HostOptions = { host: string; writers: string[]; clock: VirtualClock; chance: Chance; onChange: (name: string) => void }

@@ -1,6 +1,6 @@
 /**
- * Measures meshes on delayed lines in virtual time: healthy, busy, and with a frozen relay. Run n
- * has seed n, so a build always gives the same figures, on any machine.
+ * Measures meshes on delayed lines in virtual time: healthy, busy, behind, and with a frozen relay.
+ * Run n has seed n, so a build always gives the same figures, on any machine.
  */
 import type { Bench } from '../bench.js'
 import { atMost, plain, quantile, type Outcome } from '../figures.js'
@@ -14,10 +14,15 @@ const seedsMin = 5
 
 const healthy: Scene = { hosts: 8, topology: 'random:4', valueBytes: 100, bytesPerMs: 2_500, hasFrozenRelay: false }
 
+const halfFull: Scene = { ...healthy, valueBytes: 4_000, bytesPerMs: 200 }
+
 const scenes: Record<string, Scene> = {
   healthy,
   // One copy of each value fills 80 % of a reader's downlink.
   'busy': { ...healthy, valueBytes: 4_000, bytesPerMs: 125 },
+  '40 s after a join': { ...halfFull, isAfterJoin: true },
+  '40 s after an overload': { ...halfFull, isAfterOverload: true },
+  'confirmed writes': { ...halfFull, isConfirmed: true },
   'frozen relay': { ...healthy, hasFrozenRelay: true },
   'frozen relay in a ring of 20': { ...healthy, hosts: 20, topology: 'ring', hasFrozenRelay: true }
 }
@@ -26,6 +31,7 @@ async function measure(bench: Bench, system: Subject, seed: number): Promise<Rec
   const host = await bench.fork<Deeds>('routes', system)
   const figures: Record<string, number> = {}
   for (const [name, scene] of Object.entries(scenes)) {
+    if (scene.isConfirmed === true && system !== 'ours') continue
     const { delaysMs, copies, bytes } = await host.do('play', system, scene, seed)
     figures[`${name}, p50, ms`] = quantile(delaysMs, 0.5)
     // A failover delays so few writes that a percentile would hide it.
@@ -46,7 +52,13 @@ export async function routes(bench: Bench): Promise<Outcome> {
     seeds.set(system, seed)
     return measure(bench, system, seed)
   }, seedsMin)
-  const aims = ['ours: healthy, copies a delivery', 'ours: busy, copies a delivery']
+  const aims = Object.entries(scenes).flatMap(([name, scene]) => (scene.hasFrozenRelay ? [] : `ours: ${name}, copies a delivery`))
   const verdicts = aims.flatMap((aim) => plain(aim, figures.get(aim), atMost(1.1)))
-  return { row: 'routes', title: 'simulated meshes on lines of 20 to 150 ms', figures: [...figures.values()], verdicts, notes }
+  return {
+    row: 'routes',
+    title: 'simulated meshes on lines of 20 to 150 ms, without loss',
+    figures: [...figures.values()],
+    verdicts,
+    notes
+  }
 }
