@@ -299,7 +299,7 @@ reason('otherRoute', 'the peer asked to hold back the changes of the author', (t
   const peer = meet(clock, store)
   const [ping] = peer.heard.flat().flatMap((message) => ('t' in message ? [message.t[0]] : []))
   const author = authorOf(store, 'y')
-  peer.say({ t: [1, ping, 0] }).say({ a: { [author]: 1 }, j: { [author]: 1 }, u: 0 })
+  peer.say({ t: [1, ping, 0] }).say({ a: { [author]: 1 }, j: { [author]: 1 }, asks: true, u: 0 })
   clock.run(10)
   store.counter('x').increment()
   clock.run(100)
