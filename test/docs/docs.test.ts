@@ -136,10 +136,13 @@ programs.forEach(({ text, heading }, i) => {
 
 test('the README names the commands to start and to test', (t) => {
   const commands = readme.blocks.filter(({ language }) => language === 'sh').flatMap(({ text }) => text.trim().split('\n'))
-  // The package is installed by test/release/installed.test.ts.
+  // The package is installed by test/release/installed.test.ts, and the peers run in test/system/streams.
   t.deepEqual(commands.filter((command) => !command.startsWith('npm install ')), [
     'npm ci && npm start',
-    'npm ci && npm test'
+    'npm ci && npm test',
+    'node peer.mjs 4001',
+    'node peer.mjs 4002 4001',
+    'node peer.mjs 4003 4002'
   ])
   t.ok(manifest.scripts['start'] !== undefined && manifest.scripts['test'] !== undefined, 'and are there')
   t.end()
