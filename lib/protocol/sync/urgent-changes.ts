@@ -2,7 +2,7 @@
  * Finds the changes that a pause could lose, so that the pause ends in time (send-pacer.ts).
  *
  * In a proxy's buffer, a change is safe. In the store it can expire, and an event can be dropped
- * from a full event buffer.
+ * from a full event buffer, or once the peer counts as silent.
  */
 import { eventKind } from '../kinds/event.js'
 import type { Change } from '../log/change.js'
@@ -11,6 +11,9 @@ import type { Session } from './session.js'
 
 /** A change may wait for this fraction of its remaining lifetime. It needs the rest for its way. */
 const lifetimeFraction = 1 / 4
+
+/** An event leaves this long before the peer would count as silent, because a timer can be late. */
+const silenceMarginMs = 200
 
 export class UrgentChanges {
   /** The log positions between which the changes were checked during this pause. */
@@ -37,12 +40,18 @@ export class UrgentChanges {
     })
     this.#from = backlog.cursor
     this.#to = log.end
+    if (!this.#hasWaitingEvent) return waitMs
     // The peer's own events fill the buffer too, and can push a waiting event out.
-    return this.#hasWaitingEvent && this.isBufferTight() ? 0 : waitMs
+    return this.isBufferTight() ? 0 : Math.min(waitMs, this.msUntilSilence())
   }
 
   private waitMsOf({ name }: Change, clock: number): number {
     return (endsAt(name) - clock) * lifetimeFraction
+  }
+
+  private msUntilSilence(): number {
+    const { silentAt, pulledAt } = this.session.heartbeat
+    return silentAt - silenceMarginMs - pulledAt
   }
 
   private isBufferTight(): boolean {

@@ -9,6 +9,7 @@ import {
   closedInPause,
   hearsShortEvent,
   isRepaired,
+  missedInSilence,
   onWideLine,
   pingsBesideNewRows,
   relayedPastFullBuffer,
@@ -73,6 +74,11 @@ export const slowReaderMutations: readonly Mutation[] = [
     name: 'an event expires in a pause',
     story: () => !hearsShortEvent(),
     patches: [replace('how long a change may wait for a pause', () => () => Infinity)]
+  },
+  {
+    name: 'events wait in a pause until the peer counts as silent',
+    story: () => missedInSilence() > 0,
+    patches: [replace('how long an event may wait for a quiet peer', () => () => Infinity)]
   },
   {
     name: 'the event buffer overflows in a pause',
