@@ -6,8 +6,11 @@ import { budget } from '../../../lib/entries/kinds.js'
 import { createSecret, openGroup } from '../../../lib/entries/private.js'
 import type { Network } from '../../../lib/sim/network.js'
 import {
+  echoedToAuthor,
+  eventMsBesideRefusingRelay,
   inventedDifferences,
   keepWriting,
+  lostInDetourOverWrongClock,
   refusedEmitsBesideHeldEvents,
   repairsUnderWrites,
   triangle
@@ -46,6 +49,22 @@ test('delivers all events to a direct peer when a nearer relay has a wrong clock
     network.run(50)
   }
   t.equal(heard, 30)
+  t.end()
+})
+
+test('delivers all events to a direct peer when the relay of its detour gets a wrong clock', (t) => {
+  t.equal(lostInDetourOverWrongClock(), 0)
+  t.end()
+})
+
+test('holds back the changes of an author from that author when a relay overtakes its link', (t) => {
+  t.equal(echoedToAuthor(), 0)
+  t.end()
+})
+
+test('delivers events without a wait when the nearest relay refuses some of them', (t) => {
+  const ms = eventMsBesideRefusingRelay()
+  t.ok(ms <= 100, `${ms} ms`)
   t.end()
 })
 

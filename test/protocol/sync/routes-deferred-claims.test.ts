@@ -9,6 +9,7 @@ import {
   lastResortMs,
   ownCopiesOnTwoLinks,
   probesAfterCrossedClaim,
+  resumesOwnWrites,
   sendsAfterTakeover,
   sendsInsertInRestartedPass,
   sendsOwnWrite,
@@ -100,6 +101,11 @@ test('holds nothing back when it closes', (t) => {
 test('holds back its own writes on a healthy link only for a peer that asks, and not when a caller waits', (t) => {
   t.deepEqual([sendsOwnWrite(false), sendsOwnWrite(true), sendsOwnWrite(true, true)], [true, false, true])
   t.equal(ownCopiesOnTwoLinks(), 1, 'a released host gets them on one of two links')
+  t.end()
+})
+
+test('sends its own writes to a released host on a healthy link when that host gets them nowhere else', (t) => {
+  t.deepEqual([false, true].map(resumesOwnWrites), [true, false])
   t.end()
 })
 
