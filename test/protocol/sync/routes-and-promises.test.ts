@@ -6,6 +6,7 @@ import { budget } from '../../../lib/entries/kinds.js'
 import { createSecret, openGroup } from '../../../lib/entries/private.js'
 import type { Network } from '../../../lib/sim/network.js'
 import {
+  auditsBesideHeldBackSet,
   echoedToAuthor,
   eventMsBesideRefusingRelay,
   inventedDifferences,
@@ -13,7 +14,8 @@ import {
   lostInDetourOverWrongClock,
   refusedEmitsBesideHeldEvents,
   repairsUnderWrites,
-  triangle
+  triangle,
+  unrepairedInBusyParts
 } from '../../sim/busy-mesh-stories.js'
 import { slow } from '../../support/slow.js'
 
@@ -91,6 +93,16 @@ test('repairs a difference when changes are always held back', slow, (t) => {
 
 test('finds no difference when changes are only on their way', slow, (t) => {
   t.equal(inventedDifferences(), 0)
+  t.end()
+})
+
+test('finds no difference when held-back changes fill or empty most of a store', (t) => {
+  t.deepEqual(auditsBesideHeldBackSet(), { hasAudited: true, differences: 0 })
+  t.end()
+})
+
+test('repairs all differences when changes are always held back, and touch most of the hash tree', slow, (t) => {
+  t.equal(unrepairedInBusyParts(), 0)
   t.end()
 })
 
