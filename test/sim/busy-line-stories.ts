@@ -64,6 +64,7 @@ const overloaded: Phase = { ...paused, isBusy: true }
 /** How long the relay waits for a source that has frozen, after different histories. */
 export const takeoverMs = {
   healthy: (): number => streamPast(healthy, frozen).copyMs,
+  talking: (): number => streamPast(healthy, { ...frozen, isBusy: true }).copyMs,
   queued: (): number => streamPast(healthy, queued, frozen).copyMs,
   queuedLong: (): number => streamPast(healthy, queued, { ms: 2_000, lateMs: 800 }, frozen).copyMs,
   queuedLightly: (): number => streamPast(healthy, queued, { ...frozen, changes: 1 }).copyMs,

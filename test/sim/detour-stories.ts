@@ -46,12 +46,17 @@ class Reader {
   readonly world = new World()
   readonly near: Relay
   readonly far: Relay
+  private readonly joined: Relay[] = []
+  readonly host = this.world.host('reader', { audit: false })
 
   constructor({ names = ['near', 'far'], nearMs = 0, isSynced = true } = {}) {
-    const host = this.world.host('reader', { audit: false })
-    ;[this.near, this.far] = names.map((name) =>
-      new Relay(this.world, this.world.probe(host).say(hello(name), { a: {}, ...isSynced && { y: true } }))
-    ) as [Relay, Relay]
+    // A catch-up follows an earlier session, and its first vector is ahead of the reader.
+    if (!isSynced) this.world.visit(this.host, hello('earlier'), made([1, author], [1], ['name 1']))
+    const first = isSynced ? { a: {}, y: true } : { a: { [author]: 2 } }
+    ;[this.near, this.far] = names.map((name) => new Relay(this.world, this.world.probe(this.host).say(hello(name), first))) as [
+      Relay,
+      Relay
+    ]
     this.near.echoMs = nearMs
     this.run(100)
     for (const relay of [this.near, this.far]) relay.send(1)
@@ -59,6 +64,14 @@ class Reader {
     this.near.state(1, { j: { [author]: 10 } })
     this.far.state(1, { j: { [author]: 20 } })
     this.run(2_500)
+  }
+
+  /** Connects a further peer, which is in sync. */
+  join(name: string): Relay {
+    const relay = new Relay(this.world, this.world.probe(this.host).say(hello(name), { a: { [author]: 1 }, y: true }))
+    this.joined.push(relay)
+    this.run(100)
+    return relay
   }
 
   run(ms: number, each?: () => void): void {
@@ -69,7 +82,7 @@ class Reader {
   msUntil(isDone: () => boolean, each = (): void => {}, ms = 10_000): number {
     for (let at = 0; at < ms; at += stepMs) {
       each()
-      for (const relay of [this.near, this.far, this.near]) relay.step()
+      for (const relay of [this.near, this.far, this.near, ...this.joined]) relay.step()
       if (isDone()) return at
       this.world.run(stepMs)
     }
@@ -212,4 +225,36 @@ export function requestAfterCopy(waitsFor: 'nothing' | 'close' | 'events', isFir
   for (const relay of isFirst ? [far, near] : [near, far]) relay.send(2)
   reader.run(100)
   return far.heard.find(({ j }) => j !== undefined)
+}
+
+/** The late source withdraws its offer during a detour. Returns which peers may send. */
+export function sendersAfterWithdrawalInDetour(): { near: boolean; far: boolean } {
+  const reader = new Reader()
+  const { near, far } = reader
+  leaveLateSource(0, false, reader)
+  far.send(2)
+  near.state(1, { j: { [author]: 0 } })
+  reader.run(100)
+  return { near: near.isAsked, far: far.isAsked }
+}
+
+/** A third peer connects, and holds a change that the source has not brought. Returns whether the reader gets it. */
+export function acceptsNewPeerThatIsAhead(): boolean {
+  const reader = new Reader()
+  const third = reader.join('third')
+  third.state(2)
+  third.send(2)
+  reader.run(100)
+  return reader.host.read('name 2') === 1
+}
+
+/** The author connects over a link with a round trip of 10 ms, and writes. Returns the distance that the reader offers 100 ms later. */
+export function offerAfterAuthorJoins(): number | undefined {
+  const reader = new Reader()
+  const writer = reader.join('writer')
+  reader.near.probe.session.end(null)
+  writer.echoMs = 10
+  writer.send(2)
+  reader.run(100)
+  return reader.far.heard.flatMap(({ j }) => Object.values((j ?? {}) as Record<string, number>)).at(-1)
 }

@@ -5,6 +5,7 @@ import test from 'tape'
 import {
   answerBesideRequest,
   answerToPlainAsk,
+  checkpointsAtEndOfRound,
   isCaughtUpBy,
   lastResortMs,
   ownCopiesOnTwoLinks,
@@ -111,5 +112,10 @@ test('sends its own writes to a released host on a healthy link when that host g
 
 test('holds back its own writes from a released host only while their link is late', (t) => {
   t.deepEqual(sendsOwnWritesAfter([20, 80, 300, 20]), [true, true, false, true])
+  t.end()
+})
+
+test('keeps the counts of members behind a held-back change when an earlier round ends', (t) => {
+  t.deepEqual(checkpointsAtEndOfRound(), { hasRound: true, count: 1 })
   t.end()
 })
