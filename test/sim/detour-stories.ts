@@ -258,3 +258,13 @@ export function offerAfterAuthorJoins(): number | undefined {
   reader.run(100)
   return reader.far.heard.flatMap(({ j }) => Object.values((j ?? {}) as Record<string, number>)).at(-1)
 }
+
+/** Another peer brings a change before the source. Returns whether the reader passes it to the source within 100 ms. */
+export function sendsBackToSource(hasThirdRoute: boolean): boolean {
+  const reader = new Reader()
+  if (hasThirdRoute) reader.join('third').state(1, { j: { [author]: 30 } })
+  reader.near.heard.length = 0
+  reader.far.send(2)
+  reader.run(100)
+  return reader.near.heard.some(({ c }) => c !== undefined)
+}
