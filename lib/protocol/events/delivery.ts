@@ -337,9 +337,17 @@ export class Delivery {
     for (const session of this.replica.sessions) {
       const { peer } = session
       if (peer === null || peer.claimedTo < arrival || this.host.reorderWait.doubts(author, session)) continue
-      if (peer.held(author)?.holds(from, seq - 1) === true) return true
+      if (this.isClaimed(author, session) && peer.held(author)?.holds(from, seq - 1) === true) return true
     }
     return false
+  }
+
+  /**
+   * Whether a peer's entry counts as claimed. An entry that has grown since its claim lists changes that are
+   * still to come. But the entries of a peer that filters, or whose changes were refused, always stay unclaimed.
+   */
+  private isClaimed(author: Author, { peer, refusals, peerWithholds }: Session): boolean {
+    return peer?.unclaimed.has(author) === false || !refusals.empty || peerWithholds
   }
 
   /**

@@ -16,6 +16,7 @@ import {
   type Store
 } from '../../../index.js'
 import { eventName } from '../../../lib/protocol/kinds/event.js'
+import { heardAfterOutdatedClaim } from '../../sim/event-order-stories.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
 import { FakePeer } from '../../support/stores.js'
@@ -174,6 +175,11 @@ test('still delivers the events of an emitter after a forged event with a high n
   link(a.bus, b.bus)
   clock.run(5_000)
   t.deepEqual([b.heard, b.gaps], [[['after']], []])
+  t.end()
+})
+
+test('waits for events when a relay has stated them only after its claim', (t) => {
+  t.deepEqual(heardAfterOutdatedClaim(), [1, 2, 3, 4])
   t.end()
 })
 
