@@ -8,6 +8,12 @@ import type { Peer } from './peer.js'
 /** The highest seq of each author among some changes. */
 export type Seqs = Map<Author, Seq>
 
+/** Held-back changes that began to wait together. */
+type Group = { seqs: Seqs; beganAt: number }
+
+/** A peer is behind if it has got no change of an author that is this recent. */
+const behindMs = 1_000
+
 export class PeerProgress {
   /** When the peer last got some of the awaited changes. */
   advancedAt = 0
@@ -20,7 +26,7 @@ export class PeerProgress {
    * Call at each vector of the peer, with the held-back changes in groups, the oldest first. Returns how many
    * of those groups the peer has received, although it may lack a claim to acknowledge them.
    */
-  review(groups: readonly { seqs: Seqs }[], peer: Peer, now: number): number {
+  review(groups: readonly Group[], peer: Peer, now: number): number {
     const found: Seqs = new Map()
     const receivedOf = (author: Author): Seq => {
       const seq = found.get(author) ?? receivedTo(author, peer.held(author))
@@ -36,10 +42,17 @@ export class PeerProgress {
       lacked += author.held.missing(held, seq)
       this.isSkipping ||= receivedOf(author) < Math.min(seq, held?.top ?? 0)
     }
+    this.isSkipping &&= !this.isBehind(groups, peer, now)
     if (this.#awaited !== null && (awaited !== this.#awaited || lacked < this.#lacked)) this.advancedAt = now
     this.#awaited = awaited
     this.#lacked = lacked
     return count < 0 ? groups.length : count
+  }
+
+  /** A peer that is behind gets changes out of order, so its gaps show no skipped change. Copies would keep it behind. */
+  private isBehind(groups: readonly Group[], peer: Peer, now: number): boolean {
+    const oldest = groups.find(({ seqs }) => [...seqs].some(([author, seq]) => seq > (peer.held(author)?.top ?? 0)))
+    return oldest !== undefined && oldest.beganAt < now - behindMs
   }
 }
 

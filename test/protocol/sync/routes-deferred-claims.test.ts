@@ -28,6 +28,7 @@ const releases: [string, () => number, number, number][] = [
   ['never while the peer advances', () => lastResortMs.advancing(), Infinity, Infinity],
   ['within two seconds when the source has skipped one', () => lastResortMs.skipping(), 350, 2_000],
   ['later when a catch-up has skipped one', () => lastResortMs.skipping(true), 10_000, 11_000],
+  ['later when a peer with a gap is behind', () => lastResortMs.skippingBehind(), 9_000, 11_000],
   ['within a second when the peer lacks only a claim', () => lastResortMs.unclaimed(0), 350, 1_000],
   ['later when that claim would cost many copies', () => lastResortMs.unclaimed(10), 10_000, 11_000],
   ['not for a costly claim that the peer does not need', () => lastResortMs.streaming('nothing'), Infinity, Infinity],
