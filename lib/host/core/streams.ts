@@ -4,7 +4,7 @@
 import { isOwnAbort, markHeard, warnOfFailure } from '../../base/failure-warnings.js'
 import { tooManyStreams } from '../../base/connection-failures.js'
 import { Session } from '../../protocol/sync/session.js'
-import type { SessionOptions } from '../../protocol/sync/session.js'
+import { uniformOptions, type SessionOptions } from '../../protocol/sync/session-options.js'
 import { withoutRequest } from '../../protocol/wire/ascii-escape.js'
 import { parseBodies } from '../../protocol/wire/unparsed-json.js'
 import { SessionStream, type Trace } from '../stream/session-stream.js'
@@ -44,7 +44,7 @@ export class Streams {
   begin(options: SessionOptions, ends: StreamEnds): { session: Session; stream: SessionStream } {
     const { core: { replica, time }, debug, open } = this
     if (open.size >= replica.limits.peersMax) throw tooManyStreams({ limit: `peersMax (${replica.limits.peersMax})` })
-    const session = new Session(replica, options, time.now())
+    const session = new Session(replica, uniformOptions(options), time.now())
     this.core.membership?.attach(session)
     const trace: Trace | null = debug && ((way, frame) => this.core.call(() => {
       if (debug.enabled === false) return
