@@ -11,7 +11,7 @@ export type Seqs = Map<Author, Seq>
 /** Held-back changes that began to wait together. */
 type Group = { seqs: Seqs; beganAt: number }
 
-/** A peer is behind if it has got no change of an author that is this recent. */
+/** A peer is behind if a change has waited this long, and the peer has neither it nor a later one of its author. */
 const behindMs = 1_000
 
 export class PeerProgress {
