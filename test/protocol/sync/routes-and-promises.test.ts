@@ -11,6 +11,7 @@ import {
   eventMsBesideRefusingRelay,
   inventedDifferences,
   keepWriting,
+  hasFirstLockInDetour,
   lostInDetourOverWrongClock,
   refusedEmitsBesideHeldEvents,
   repairsUnderWrites,
@@ -56,6 +57,11 @@ test('delivers all events to a direct peer when a nearer relay has a wrong clock
 
 test('delivers all events to a direct peer when the relay of its detour gets a wrong clock', (t) => {
   t.equal(lostInDetourOverWrongClock(), 0)
+  t.end()
+})
+
+test('delivers the first expiring value of a store when the relay of a detour has a wrong clock', (t) => {
+  t.ok(hasFirstLockInDetour())
   t.end()
 })
 
