@@ -4,6 +4,7 @@
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 import {
+  ackMsInPauses,
   auditsUnderLoad,
   behindMs,
   closedInPause,
@@ -14,7 +15,8 @@ import {
   pingsBesideNewRows,
   relayedPastFullBuffer,
   skippedOnLongerRoute,
-  troubles
+  troubles,
+  vectorsPerFrame
 } from '../slow-reader-stories.js'
 
 const nothing = () => (): void => {}
@@ -55,6 +57,19 @@ export const slowReaderMutations: readonly Mutation[] = [
     name: 'a longer route is paced without end',
     story: () => skippedOnLongerRoute() > 0,
     patches: [replace('how pauses fade', nothing)]
+  },
+  {
+    name: 'a paused sender keeps stating the changes that wait',
+    story: () => vectorsPerFrame() > 1.1,
+    patches: [replace('how long a have waits for a pause', () => (dueAt) => dueAt)]
+  },
+  {
+    name: 'acknowledgements wait for a pause',
+    story: () => ackMsInPauses() > 50,
+    patches: [replace('how long a have waits for a pause', () =>
+      function(dueAt) {
+        return Math.max(dueAt, this.pause?.until ?? -Infinity)
+      })]
   },
   {
     name: 'pauses stop audits',
