@@ -1,10 +1,11 @@
 /**
- * Tests when a host pings idle peers.
+ * Tests when a host pings idle peers, and which pings it answers.
  */
 import test from 'tape'
 import { limits, type Store } from '../../../index.js'
 import type { Source } from '../../../lib/base/pull.js'
 import type { Frame } from '../../../lib/protocol/wire/message.js'
+import { answersCrossingPing, repliesAfterOpenPings } from '../../sim/ping-stories.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'
@@ -62,3 +63,13 @@ for (const delayMs of [1, 60]) {
     t.end()
   })
 }
+
+test('answers a ping when it crosses an unanswered ping of its own', (t) => {
+  t.ok(answersCrossingPing())
+  t.end()
+})
+
+test('answers no answer when many pings were unanswered', (t) => {
+  for (const count of [1, 63, 64, 65, 640]) t.deepEqual(repliesAfterOpenPings(count), { toAnswers: 0, toRequest: 1 }, `${count}`)
+  t.end()
+})
