@@ -72,6 +72,14 @@ export const slowReaderMutations: readonly Mutation[] = [
       })]
   },
   {
+    name: 'acknowledgements of what came by another route wait for a pause',
+    story: () => ackMsInPauses('third') > 225,
+    patches: [replace('how long a have waits for a pause', () =>
+      function(dueAt) {
+        return this['session'].sender.ackSender.hasUnreported ? dueAt : Math.max(dueAt, this.pause?.until ?? -Infinity)
+      })]
+  },
+  {
     name: 'pauses stop audits',
     story: () => !isRepaired({}, (line) => line.overwrite(line.reader, line.writer)),
     patches: [replace('which probes carry a checksum', nothing)]
