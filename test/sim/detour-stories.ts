@@ -49,7 +49,7 @@ class Reader {
   private readonly joined: Relay[] = []
   readonly host = this.world.host('reader', { audit: false })
 
-  constructor({ names = ['near', 'far'], nearMs = 0, isSynced = true } = {}) {
+  constructor({ names = ['near', 'far'], nearMs = 0, farMs = 0, isSynced = true } = {}) {
     // A catch-up follows an earlier session, and its first vector is ahead of the reader.
     if (!isSynced) this.world.visit(this.host, hello('earlier'), made([1, author], [1], ['name 1']))
     const first = isSynced ? { a: {}, y: true } : { a: { [author]: 2 } }
@@ -58,6 +58,7 @@ class Reader {
       Relay
     ]
     this.near.echoMs = nearMs
+    this.far.echoMs = farMs
     this.run(100)
     for (const relay of [this.near, this.far]) relay.send(1)
     if (!isSynced) return
@@ -110,6 +111,37 @@ export function leaveLateSource(echoMs: number, dies = false, reader = new Reade
   return { stopMs, askMs: reader.msUntil(() => far.isAsked, dies ? undefined : talk) }
 }
 
+/**
+ * The source talks, but is late. The other peer's round trip is `farMs`, and has just grown by `queueMs`.
+ * Returns when the source is stopped.
+ */
+export function stopMsBehindQueue(queueMs: number, farMs = 0): number {
+  const reader = new Reader({ farMs })
+  reader.far.echoMs += queueMs
+  return leaveLateSource(0, false, reader).stopMs
+}
+
+/** The source falls silent, and the other peer's echo takes five seconds. Returns when that peer is asked. */
+export function askMsBesideSilenceAndQueue(): number {
+  const reader = new Reader()
+  const { near, far } = reader
+  near.state(1)
+  near.echoMs = Infinity
+  far.echoMs = 5_000
+  return reader.msUntil(() => far.isAsked, () => far.state(2))
+}
+
+/** The author's link is late, and its echo takes `echoMs`. Returns whether the reader believes a relay that claims a skipped change. */
+export function believesRelayInDetour(echoMs: number): boolean {
+  const reader = new Reader({ names: ['writer', 'far'] })
+  const { near, far } = reader
+  leaveLateSource(echoMs, false, reader)
+  far.send(3)
+  far.state(3, { y: true })
+  reader.run(200)
+  return near.heard.flatMap(({ a }) => Object.values((a ?? {}) as Record<string, number>)).includes(3)
+}
+
 /** The peer of a detour becomes late too, `afterMs` after it was asked. Returns when it is stopped. */
 export function secondStopMs(afterMs: number): number {
   const reader = new Reader()
@@ -122,14 +154,17 @@ export function secondStopMs(afterMs: number): number {
   return reader.msUntil(() => !far.isAsked, () => far.state(3))
 }
 
-/** A peer states changes that it never sends, and answers no ping. Returns for how long in ten seconds the honest source may not send. */
-export function stalledMsBesideLiar(): number {
+/**
+ * A peer states changes that it never sends. It answers no ping, or only until the source is stopped. Returns for how
+ * long in ten seconds the honest source may not send.
+ */
+export function stalledMsBesideLiar(answers = true): number {
   const reader = new Reader()
   const { near, far } = reader
-  far.echoMs = Infinity
   let [written, sent, stalledMs] = [1, 1, 0]
   reader.run(10_000, () => {
     if (reader.world.now % 100 === 0) written += 1
+    far.echoMs = answers && near.isAsked ? 0 : Infinity
     far.state(1_000_000)
     if (!near.isAsked) stalledMs += stepMs
     else while (sent < written) near.send(sent += 1)

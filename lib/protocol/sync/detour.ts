@@ -1,9 +1,12 @@
 /**
  * Times a *detour*, in which another peer sends an author's changes in place of a late one.
  *
- * The cause may be this host's own full line, where a second copy does harm. So a detour has two steps.
- * The late sender is told to hold back, and is pinged. The other peer is asked only at the echo, when
- * nothing is on its way any more. A wrong guess then costs a pause, and no copy.
+ * The cause may be this host's own full line, where a detour only adds load. So the other peer is pinged
+ * beforehand, and a late echo postpones the detour.
+ *
+ * That guess can be wrong, so a detour has two steps. The late sender is told to hold back, and is pinged.
+ * The other peer is asked only at that echo, when nothing is on its way any more. A needless detour then
+ * costs a pause, and no copy.
  *
  * A sender that is *quiet* has nothing on its way, so the other peer is asked immediately. So it is
  * after a *relapse*: a source that is late again soon after a detour probably has too narrow a link.
@@ -18,6 +21,9 @@ export const stallMs = 200
 
 /** A longer round trip counts as this long. */
 const farMs = 1_000
+
+/** A full line loses packets. TCP may take this many times as long as the line's queue to repair that and catch up. */
+const queueFactor = 8
 
 /** A further detour waits this many times as long. That backoff fades within `backoffMs`. */
 const backoffFactor = 4
@@ -64,6 +70,16 @@ export class Detour {
     if (isLongQuiet(this.via, heardAt, now)) return waitedMs < graceMs ? null : new Detour(via, null, waitedMs, now)
     const patienceMs = backoffFactor * this.waitedMs * (1 - (now - this.at) / backoffMs)
     return waitedMs < Math.max(lateMsOf(this.via), patienceMs) ? null : new Detour(via, this.via, waitedMs, now)
+  }
+
+  /**
+   * Whether this detour must not begin yet, because this host's own line may be why `sender` is late with a
+   * change that `via` stated at `since`. A queue on that line delays the echo of `via` too.
+   */
+  isPremature(sender: Session, since: number): boolean {
+    const { at, via: { heartbeat: { echoedTo, rttMs, rttMinMs } } } = this
+    if (isLongQuiet(sender, sender.heartbeat.heardAt, at)) return false
+    return echoedTo < since || at < since + queueFactor * Math.min((rttMs ?? 0) - rttMinMs, farMs)
   }
 
   /** Call when a session has brought one of the author's changes. */
