@@ -112,12 +112,13 @@ export function leaveLateSource(echoMs: number, dies = false, reader = new Reade
 }
 
 /**
- * The source talks, but is late. The other peer's round trip is `farMs`, and has just grown by `queueMs`.
+ * The source talks, but is late. The other peer's round trip was `farMs`, and grew by `queueMs`, `agoMs` ago.
  * Returns when the source is stopped.
  */
-export function stopMsBehindQueue(queueMs: number, farMs = 0): number {
+export function stopMsBehindQueue(queueMs: number, { farMs = 0, agoMs = 0 } = {}): number {
   const reader = new Reader({ farMs })
   reader.far.echoMs += queueMs
+  reader.run(agoMs)
   return leaveLateSource(0, false, reader).stopMs
 }
 

@@ -25,6 +25,9 @@ const farMs = 1_000
 /** A full line loses packets. TCP may take this many times as long as the line's queue to repair that and catch up. */
 const queueFactor = 8
 
+/** The longest such wait. Jitter looks like a queue too, and a source that is really too slow piles up changes. */
+const postponedMsMax = 2_000
+
 /** A further detour waits this many times as long. That backoff fades within `backoffMs`. */
 const backoffFactor = 4
 const backoffMs = 30_000
@@ -77,9 +80,9 @@ export class Detour {
    * change that `via` stated at `since`. A queue on that line delays the echo of `via` too.
    */
   isPremature(sender: Session, since: number): boolean {
-    const { at, via: { heartbeat: { echoedTo, rttMs, rttMinMs } } } = this
+    const { at, via: { heartbeat: { echoedTo, queueMs } } } = this
     if (isLongQuiet(sender, sender.heartbeat.heardAt, at)) return false
-    return echoedTo < since || at < since + queueFactor * Math.min((rttMs ?? 0) - rttMinMs, farMs)
+    return at < since + Math.min(echoedTo < since ? Infinity : queueFactor * queueMs, postponedMsMax)
   }
 
   /** Call when a session has brought one of the author's changes. */
