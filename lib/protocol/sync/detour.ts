@@ -80,9 +80,11 @@ export class Detour {
    * change that `via` stated at `since`. A queue on that line delays the echo of `via` too.
    */
   isPremature(sender: Session, since: number): boolean {
-    const { at, via: { heartbeat: { echoedTo, queueMs } } } = this
+    const { at, via, via: { heartbeat: { echoedTo, queueMs } } } = this
     if (isLongQuiet(sender, sender.heartbeat.heardAt, at)) return false
-    return at < since + Math.min(echoedTo < since ? Infinity : queueFactor * queueMs, postponedMsMax)
+    // The echo of a distant peer takes too long even on a clear line.
+    const awaitsEcho = echoedTo < since && since + lengthOf(via) <= at + stallMs
+    return at < since + Math.min(awaitsEcho ? Infinity : queueFactor * queueMs, postponedMsMax)
   }
 
   /** Call when a session has brought one of the author's changes. */
