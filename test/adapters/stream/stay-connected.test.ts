@@ -67,6 +67,8 @@ class Pair {
       await turn()
       this.clock.run(ms / 200)
     }
+    // A dial of the last step has not failed yet.
+    await turn()
   }
 
   async isDone(promise: Promise<unknown>, ms: number): Promise<boolean> {
