@@ -46,6 +46,25 @@ export function heardAfterForgery(): boolean {
 }
 
 /**
+ * In a chain of three, the last host believes that it holds the first one's changes up to a forged seq. The relay has refused another
+ * forgery, so it does not share that belief. What does the last host read of the first one's next two writes, after four pings?
+ */
+export function heardBehindRelay(): number[] {
+  const world = new World()
+  const [author, relay, last] = [world.host('author'), world.host('relay', { limits: { nameBytesMax: 20 } }), world.host('last')]
+  world.link(author, relay, fast)
+  world.link(relay, last, fast)
+  world.run(1_000)
+  const forged = { s: [1, author.id], k: 'counter', q: [49, 1], n: ['a name that the relay refuses', 'junk'], c: [1, 1] }
+  world.visit(last, ...greeting, forged, { a: { 1: 50 }, u: 2, y: true })
+  world.run(1_000)
+  const names = ['calls', 'visits']
+  for (const name of names) author.increment(name)
+  world.run(4 * author.replica.limits.pingMs)
+  return names.map((name) => last.read(name))
+}
+
+/**
  * A host makes a name end while it serves a neighbour older cells of that name, and is lost at some moment. In how many of these cases does the
  * neighbour know the end, and another host, which held those cells before, not?
  */

@@ -2,7 +2,7 @@
  * Tests that a forged change, which may stay until an audit, blocks no other change of its author.
  */
 import test from 'tape'
-import { afterForged, forgedUnder } from '../../sim/forgery-stories.js'
+import { afterForged, forgedUnder, heardBehindRelay } from '../../sim/forgery-stories.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { theftHistory } from '../../sim/forged-authors.js'
 import { World, hello, made, together } from '../../sim/world.js'
@@ -88,6 +88,11 @@ test('forwards a new change that was claimed as held, and rebuilds its author’
   t.deepEqual([b, c].map((host) => [host.read('x'), host.replica.sessions.falseClaims.misled]), [[1, 1], [1, 1]])
   t.deepEqual([b.have('a~1'), b.replica.log.author('a~1')?.held.seen], [1, 50], 'what a itself claims is believed')
   t.equal(probes.every(({ session }) => session.state === 'open'), true)
+  t.end()
+})
+
+test('repairs new writes by an audit when a forged seq and a false claim have hidden them behind a relay', (t) => {
+  t.deepEqual(heardBehindRelay(), [1, 1])
   t.end()
 })
 
