@@ -34,6 +34,42 @@ export function hidden(): boolean {
   return right.cells().has(`${author.id} counter calls `) && left.cells().has(`${author.id} counter junk `)
 }
 
+/** Two hosts write all the time, and one pings five times a second: how many audits begin in each ping interval. */
+export function auditsBesideExtraPings(): number {
+  const world = new World()
+  const [left, right] = [world.host('left'), world.host('right')]
+  world.link(left, right, { latencyMs: 25 })
+  const [stepMs, totalMs] = [10, 20_000]
+  for (let at = 0; at < totalMs; at += stepMs) {
+    if (at % 200 === 0) { for (const { heartbeat } of left.replica.sessions) heartbeat.ask(-Infinity) }
+    for (const host of [left, right]) host.increment('calls', 1)
+    world.run(stepMs)
+  }
+  return left.replica.auditCounts.audits * left.replica.limits.pingMs / totalMs
+}
+
+/** Two idle hosts ping five times a second, and one has lost a cell that was just written: how long the repair takes. */
+export function repairMsBesideExtraPings(): number {
+  const world = new World()
+  const [left, right] = [world.host('left'), world.host('right')]
+  for (let i = 0; i < 20; i += 1) left.increment(`n${i}`, 1)
+  world.link(left, right, fast)
+  world.run(12_000)
+  left.increment('lost', 1)
+  world.run(100)
+  const { log } = right.replica
+  for (const change of [...log.cells()]) if (change.name.text === 'lost') log.drop(change)
+  for (let at = 0; at < 60_000; at += 200) {
+    if (right.read('lost') === 1) return at
+    for (const session of left.replica.sessions) {
+      session.heartbeat.ask(-Infinity)
+      session.wake()
+    }
+    world.run(200)
+  }
+  return Infinity
+}
+
 /** A peer tells sums of something else: whether it is in doubt. */
 export function doubtsLiars(): boolean {
   const { host, link, wait, network } = story({ links: { streams: [{ expected: true }, { expected: true }] } })

@@ -1,7 +1,8 @@
 /**
- * Tests when a peer that sends no checksum is in doubt as `unproven`.
+ * Tests when a peer that sends no checksum is in doubt as `unproven`, and how often differing checksums start an audit.
  */
 import test from 'tape'
+import { auditsBesideExtraPings, repairMsBesideExtraPings } from '../../sim/audit-stories.js'
 import type { Message } from '../../sim/link.js'
 import { hello, met, World } from '../../sim/world.js'
 
@@ -40,5 +41,17 @@ test('a peer is not in doubt when its first answer has no checksum, and the cloc
   const [echo] = probe.hear().find((message) => 't' in message)?.['t'] as number[]
   probe.say({ t: [world.now, echo, 0] })
   t.equal(probe.session.audit.doubt, null)
+  t.end()
+})
+
+test('begins one or two audits in each ping interval when busy hosts ping much more often', (t) => {
+  const audits = auditsBesideExtraPings()
+  t.ok(audits >= 1 && audits <= 2, `${audits} audits`)
+  t.end()
+})
+
+test('repairs a new cell soon after it has become quiet when idle hosts ping often', (t) => {
+  const ms = repairMsBesideExtraPings()
+  t.ok(ms <= 12_000, `${ms} ms`)
   t.end()
 })

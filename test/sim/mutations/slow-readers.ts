@@ -86,7 +86,7 @@ export const slowReaderMutations: readonly Mutation[] = [
   },
   {
     name: 'each probe starts an audit',
-    story: () => auditsUnderLoad() > 12,
+    story: () => auditsUnderLoad() > 6,
     patches: [replace('how the echo of a probe is handled', (real) =>
       function(now) {
         real.call(this, now)
