@@ -170,9 +170,10 @@ function closed(): Connection {
 
 /** Adds `destroy` to a pull-stream that lacks it: it aborts the source, and ends an unused sink. */
 function ofPullStream(carrier: Carrier): Connection {
+  let aborted: Abort = null
   let ended: Abort = null
   const source: Source<Uint8Array> = (abort, cb) => {
-    ended ||= abort
+    aborted ||= abort
     carrier.source(abort, (end, data) => {
       ended ||= end
       cb(end, data)
@@ -189,7 +190,13 @@ function ofPullStream(carrier: Carrier): Connection {
     if (carrier.destroy !== undefined) return carrier.destroy(error)
     if (destroyed) return
     destroyed = error ?? true
-    if (!ended) source(destroyed, ignore)
+    try {
+      // Also after its end: secret-handshake ends at the peer's goodbye, and only an abort then reaches the socket.
+      if (!aborted) source(destroyed, ignore)
+    } catch (refusal) {
+      // A strict source may refuse any call after its end.
+      if (!ended) throw refusal
+    }
     // A socket under the pull-stream stays open until its output has ended too.
     if (!isSunk) carrier.sink((abort, cb) => cb(abort || destroyed))
   }

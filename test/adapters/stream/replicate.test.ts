@@ -10,8 +10,8 @@ import { setImmediate as turn } from 'node:timers/promises'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
 import { WebSocket, WebSocketServer } from 'ws'
-import { createBus, createStore, type Duplex, type Source } from '../../../index.js'
-import { connectionOf, replicate, type AnyStream } from '../../../lib/entries/stream.js'
+import { createBus, createStore, type Duplex, type Source, type Store } from '../../../index.js'
+import { connectionOf, replicate, stayConnected, type AnyStream } from '../../../lib/entries/stream.js'
 import { createNode, type Transport } from '../../../lib/entries/node.js'
 import { doubleline } from '../../../lib/entries/codec.js'
 import { duplexFaults } from '../../../lib/entries/sim.js'
@@ -221,6 +221,37 @@ test('ends the output of a pull-stream without destroy when the store takes no s
   await store.close()
   replicate(store, { source, sink })
   t.deepEqual(await soon(readAll(duplexOf(peer).source)), { end: true, bytes: 0, text: '' })
+})
+
+test('closes the socket under a pull-stream that has ended at a goodbye, when the peer never closes', async (t) => {
+  const uses: ((store: Store, carrier: AnyStream) => unknown)[] = [
+    (store, carrier) => replicate(store, carrier, { onEnd: () => {} }),
+    (store, carrier) => {
+      const stop = stayConnected(store, () => carrier, { onBackoff: () => stop() })
+    }
+  ]
+  await Promise.all(uses.map(async (use) => {
+    const store = createStore({ host: 'alpha', limits: { closeMs: 10 } })
+    const { peer, socket, ours } = await connected(t)
+    // Like secret-handshake, it ends at a message of its own, and does not abort its source then.
+    const source: Source<Uint8Array> = (abort, cb) => ours.source(abort, (end) => cb(end || true))
+    use(store, { source, sink: ours.sink })
+    peer.write('goodbye')
+    await closed(socket)
+    t.false(peer.writableEnded)
+    await store.close()
+  }))
+})
+
+test('destroys a pull-stream without a throw when its source refuses calls after its end', async (t) => {
+  let isEnded = false
+  const source: Source<Uint8Array> = (_abort, cb) => {
+    if (isEnded) throw new Error('called after the end')
+    cb(isEnded = true)
+  }
+  const connection = connectionOf({ source, sink: pull.drain() })
+  t.equal((await ask(connection.source)).end, true)
+  t.doesNotThrow(() => connection.destroy())
 })
 
 test('aborts upstream when the sink of async iterables stops reading', async (t) => {
