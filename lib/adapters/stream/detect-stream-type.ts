@@ -4,12 +4,13 @@
 import { misuse, shown } from '../../base/errors.js'
 import { isObject } from '../../base/json.js'
 import { limits } from '../../base/limits.js'
-import { ignore, type Abort, type Source } from '../../base/pull.js'
-import { broken, copyOfCarrier, type Carrier, type Connection } from '../../transport/connection.js'
+import { ignore } from '../../base/pull.js'
+import { broken, type Carrier, type Connection } from '../../transport/connection.js'
 import { duplexOf as ofSocket, type Stream } from '../../transport/socket.js'
 import { duplexOf as ofWebSocket, type WebSocketLike } from '../../transport/websocket.js'
 import { bridge, type Driver, type Events } from './pull-stream-bridge.js'
 import { dataChannel, engineSocket, iterables, libp2p, webStreams } from './drivers.js'
+import { ofPullStream } from './destroy-pull-stream.js'
 import { ReusableLine } from './reusable-line.js'
 import { portWire } from './message-port.js'
 import { muxBytesMax, muxOf, prepareChannel } from './protomux.js'
@@ -166,39 +167,4 @@ function describe(given: unknown, channel: string | null): string {
 function closed(): Connection {
   const error = broken(undefined)
   return { source: (_abort, cb) => cb(error), sink: (read) => read(error, ignore), destroy: ignore }
-}
-
-/** Adds `destroy` to a pull-stream that lacks it: it aborts the source, and ends an unused sink. */
-function ofPullStream(carrier: Carrier): Connection {
-  let aborted: Abort = null
-  let ended: Abort = null
-  const source: Source<Uint8Array> = (abort, cb) => {
-    aborted ||= abort
-    carrier.source(abort, (end, data) => {
-      ended ||= end
-      cb(end, data)
-    })
-  }
-  let isSunk = false
-  let destroyed: Abort = null
-  const sink: Connection['sink'] = (read) => {
-    if (destroyed) return read(destroyed, ignore)
-    isSunk = true
-    carrier.sink(read)
-  }
-  const destroy = (error?: Error): void => {
-    if (carrier.destroy !== undefined) return carrier.destroy(error)
-    if (destroyed) return
-    destroyed = error ?? true
-    try {
-      // Also after its end: secret-handshake ends at the peer's goodbye, and only an abort then reaches the socket.
-      if (!aborted) source(destroyed, ignore)
-    } catch (refusal) {
-      // A strict source may refuse any call after its end.
-      if (!ended) throw refusal
-    }
-    // A socket under the pull-stream stays open until its output has ended too.
-    if (!isSunk) carrier.sink((abort, cb) => cb(abort || destroyed))
-  }
-  return { ...copyOfCarrier(carrier), source, sink, destroy }
 }

@@ -10,8 +10,8 @@ import { setImmediate as turn } from 'node:timers/promises'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
 import { WebSocket, WebSocketServer } from 'ws'
-import { createBus, createStore, type Duplex, type Source, type Store } from '../../../index.js'
-import { connectionOf, replicate, stayConnected, type AnyStream } from '../../../lib/entries/stream.js'
+import { createBus, createStore, type Duplex, type Source } from '../../../index.js'
+import { connectionOf, replicate, type AnyStream } from '../../../lib/entries/stream.js'
 import { createNode, type Transport } from '../../../lib/entries/node.js'
 import { doubleline } from '../../../lib/entries/codec.js'
 import { duplexFaults } from '../../../lib/entries/sim.js'
@@ -223,35 +223,33 @@ test('ends the output of a pull-stream without destroy when the store takes no s
   t.deepEqual(await soon(readAll(duplexOf(peer).source)), { end: true, bytes: 0, text: '' })
 })
 
-test('closes the socket under a pull-stream that has ended at a goodbye, when the peer never closes', async (t) => {
-  const uses: ((store: Store, carrier: AnyStream) => unknown)[] = [
-    (store, carrier) => replicate(store, carrier, { onEnd: () => {} }),
-    (store, carrier) => {
-      const stop = stayConnected(store, () => carrier, { onBackoff: () => stop() })
-    }
-  ]
-  await Promise.all(uses.map(async (use) => {
-    const store = createStore({ host: 'alpha', limits: { closeMs: 10 } })
-    const { peer, socket, ours } = await connected(t)
-    // Like secret-handshake, it ends at a message of its own, and does not abort its source then.
-    const source: Source<Uint8Array> = (abort, cb) => ours.source(abort, (end) => cb(end || true))
-    use(store, { source, sink: ours.sink })
-    peer.write('goodbye')
+test('closes the socket under a pull-stream at destroy, when the peer has stopped reading', async (t) => {
+  await Promise.all(([null, true] as const).map(async (abort) => {
+    const { socket, ours } = await connected(t)
+    const source: Source<Uint8Array> = (reason, cb) => (reason ? ours.source(reason, cb) : cb(true))
+    const connection = connectionOf({ source, sink: ours.sink })
+    connection.sink(pull.infinite(() => new Uint8Array(65_536)))
+    await ask(connection.source, abort)
+    connection.destroy()
     await closed(socket)
-    t.false(peer.writableEnded)
-    await store.close()
+    t.pass(abort ? 'after an abort' : 'after a goodbye')
   }))
 })
 
-test('destroys a pull-stream without a throw when its source refuses calls after its end', async (t) => {
-  let isEnded = false
-  const source: Source<Uint8Array> = (_abort, cb) => {
-    if (isEnded) throw new Error('called after the end')
-    cb(isEnded = true)
+test('calls the source of a pull-stream after its end only if its output is stuck, and survives a refusal', async (t) => {
+  for (const isStuck of [false, true]) {
+    let calls = 0
+    const source: Source<Uint8Array> = (_abort, cb) => {
+      calls += 1
+      if (calls > 1) throw new Error('called after the end')
+      cb(true)
+    }
+    const connection = connectionOf({ source, sink: isStuck ? () => {} : pull.drain() })
+    connection.sink(pull.values([Uint8Array.of(1)]))
+    await ask(connection.source)
+    connection.destroy()
+    t.equal(calls, isStuck ? 2 : 1)
   }
-  const connection = connectionOf({ source, sink: pull.drain() })
-  t.equal((await ask(connection.source)).end, true)
-  t.doesNotThrow(() => connection.destroy())
 })
 
 test('aborts upstream when the sink of async iterables stops reading', async (t) => {

@@ -139,6 +139,45 @@ test('loses no write and exits, with a server that is absent, killed, frozen and
   t.equal(clients.text.match(/Warning: .*may be lost/g)?.length, count, 'each reports its lost write')
 })
 
+/** Its server says goodbye, and withholds the end of its socket. Only the client's socket keeps the process alive. */
+const goodbye = `
+import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
+import net from 'node:net'
+import pull from 'pull-stream'
+import shs from 'secret-handshake'
+import { createStore } from 'pull-gossip'
+import { replicate, stayConnected } from 'pull-gossip/stream'
+import { connect, duplexOf } from 'pull-gossip/tcp'
+
+const [appKey, keys] = [randomBytes(32), shs.toKeys(randomBytes(32))]
+const accept = shs.createServer(keys, (_, allow) => allow(null, true), appKey, 60_000)
+const withoutEnd = (read) => (abort, cb) => read(abort, (end, bytes) => end || cb(null, bytes))
+const server = net.createServer((socket) => {
+  const tcp = duplexOf(socket.unref())
+  pull(tcp, accept((_, secure) => pull(pull.empty(), secure)), withoutEnd, tcp)
+  server.unref()
+}).listen(0, '${host}')
+await once(server, 'listening')
+
+const tcp = connect(server.address().port, '${host}')
+const greet = shs.createClient(keys, appKey, 60_000)
+const secure = await new Promise((resolve) => pull(tcp, greet(keys.publicKey, (_, secure) => resolve(secure)), tcp))
+const store = createStore({ host: 'client' })
+const onEnd = () => (console.log('ended'), store.close())
+if (process.argv[2] === 'replicate') replicate(store, secure, { onEnd })
+else stayConnected(store, () => secure, { onBackoff: onEnd })
+`
+
+test('exits when a peer over secret-handshake says goodbye, and never closes its socket', { skip }, async (t) => {
+  writeFileSync(join(project, 'goodbye.mjs'), goodbye)
+  await Promise.all(['replicate', 'stayConnected'].map(async (call) => {
+    const client = new Process(t, [process.execPath, join(project, 'goodbye.mjs'), call], process.env)
+    await client.says(/ended/)
+    t.equal((await client.end()).code, 0, call)
+  }))
+})
+
 /** Codecs that need no `Buffer`, for a page and its hub. */
 const portable = `
 import * as msgpack from '@msgpack/msgpack'
