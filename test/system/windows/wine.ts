@@ -20,10 +20,29 @@ const home = scratchFolder()
 /** Without the overrides, wine would offer to download .NET and a browser. */
 const env = { PATH, HOME: home, LANG: 'C.UTF-8', WINEDEBUG: '-all', WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=' }
 const hasWine = spawnSync('wine', ['--version'], { env }).status === 0
+const canFixAddresses = spawnSync('setarch', ['-R', 'true'], { env }).status === 0
+
+/**
+ * Starts wine without address space randomization, if the machine allows that. Debian's wine does
+ * not reserve Windows' shared user data at 0x7ffe0000, so a process fails to start whenever Linux
+ * happens to place its heap there. Child processes inherit the setting.
+ */
+function wine(...args: string[]): [string, string[]] {
+  return canFixAddresses ? ['setarch', ['-R', 'wine', ...args]] : ['wine', args]
+}
 
 export const skip = lack(!hasWine ? 'there is no wine' : node === '' ? 'WINDOWS_NODE names no node.exe' : null)
 export const project = join(home, 'my prøject')
 export const program = 'node_modules\\pull-gossip\\dist\\cli\\pull-gossip.js'
+
+/** Node refuses wine's default version of Windows. Throws with wine's output if the setup fails. */
+function chooseWindows10(): void {
+  const log = join(home, 'winecfg.log')
+  const out = openSync(log, 'a')
+  const { status, signal } = spawnSync(...wine('winecfg', '-v', 'win10'), { env, stdio: ['ignore', out, out] })
+  closeSync(out)
+  if (status !== 0) throw new Error(`winecfg ended with ${status ?? signal}; it wrote:\n${readFileSync(log, 'utf8')}`)
+}
 
 if (skip === false) {
   install(tarball ?? pack(home), project)
@@ -31,8 +50,7 @@ if (skip === false) {
     recursive: true
   })
   for (const file of ['storage.mjs', 'pipe.mjs']) cpSync(new URL(file, import.meta.url), join(project, file))
-  // Node refuses wine's default version of Windows.
-  spawnSync('wine', ['winecfg', '-v', 'win10'], { env, stdio: 'ignore' })
+  chooseWindows10()
   // This ends only the processes of the wine in `home`.
   test.onFinish(() => void spawnSync('wineserver', ['-k'], { env }))
 }
@@ -46,7 +64,7 @@ export class WindowsProcess {
 
   constructor(t: Test, ...args: string[]) {
     const out = openSync(this.#log, 'a')
-    this.#child = spawn('wine', [node, ...args], { cwd: project, env, stdio: ['ignore', out, out] })
+    this.#child = spawn(...wine(node, ...args), { cwd: project, env, stdio: ['ignore', out, out] })
     closeSync(out)
     t.teardown(() => this.stop('SIGKILL').then(() => {}))
   }
