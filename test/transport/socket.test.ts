@@ -9,7 +9,7 @@ import test from 'tape'
 import pull from 'pull-stream'
 import toPull from 'stream-to-pull-stream'
 import checker from 'pull-stream-protocol-checker'
-import type { Abort, Source } from '../../lib/base/pull.js'
+import type { Abort, Source, SourceCallback } from '../../lib/base/pull.js'
 import { duplexOf } from '../../lib/transport/socket.js'
 import { ask, closed, connected, deferred, freePort, Manual, pair, readAll, soon } from '../support/loopback.js'
 import { slow } from '../support/slow.js'
@@ -25,6 +25,17 @@ test('carries bytes both ways, and closes both ends', async (t) => {
   t.deepEqual(await readAll(ours.source), { end: true, bytes: 13, text: 'from the peer' })
   t.equal(Buffer.concat(await soon(peer.toArray()) as Buffer[]).toString(), 'to the peer')
   await closed(socket)
+})
+
+test('sends every message of a source that answers a read again while the socket is full, as pull-ws does', async (t) => {
+  const { peer, ours } = await connected(t)
+  const messages = ['a', 'b', 'c'].map((letter) => Buffer.alloc(8_000_000, letter))
+  const firstRead = deferred<SourceCallback<Uint8Array>>()
+  let reads = 0
+  ours.sink((_abort, cb) => (reads++ === 0 ? firstRead.resolve(cb) : cb(true)))
+  const answer = await firstRead.promise
+  for (const message of messages) answer(null, message)
+  t.ok(Buffer.concat(await soon(peer.toArray()) as Buffer[]).equals(Buffer.concat(messages)))
 })
 
 test('wraps a duplex stream of Node that is not a socket', async (t) => {

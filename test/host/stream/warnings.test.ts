@@ -135,6 +135,9 @@ const inputs: [what: string, read: (stream: Duplex<unknown, unknown>) => void, i
   ['a cut ends pull-json-doubleline', (stream) => {
     stream.sink(published.parse()(pull.values([`${JSON.stringify(hello)}\n\n{"a":`])))
   }, false],
+  ['JSON.parse gets two frames in one chunk', (stream) => {
+    stream.sink(pull.map((text: string): unknown => JSON.parse(text))(pull.values([JSON.stringify(hello), '{"a":{}}{"a":{}}'])))
+  }, true],
   ['pull-json-doubleline reads no frame', (stream) => stream.sink(published.parse()(pull.values(['\u0001?']))), true],
   ['a decoder fails after the hello', (stream) => void new FakePeer(stream as never).say(hello).stop(new Error('too long')), true]
 ]
