@@ -5,7 +5,7 @@ import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import pull from 'pull-stream'
-import test from 'tape'
+import test, { type Test } from 'tape'
 import type { CarryOptions, gossip } from '../../../lib/entries/secret-stack.js'
 import { windowBytes } from '../../../lib/adapters/secret-stack/flow-control-window.js'
 import { createSecret, openGroup, pubOptions } from '../../../lib/entries/private.js'
@@ -118,6 +118,38 @@ for (const version of [6, 8]) {
     for (const socket of sockets) socket.destroy()
     await until('the streams had ended with their connection', () => streamsOf(ann, pub) === '0,0')
     t.deepEqual(pub.errors, [])
+  })
+
+  /** Ann carries a room to a pub, and then her connection passes nothing more. */
+  async function stalled(t: Test, timers: object) {
+    const limits = { pingMs: 100, timeoutMs: 600, helloMs: 200, closeMs: 50 }
+    const peer = (): Promise<Opened> => bare(t, { version, timers }, { limits })
+    const [pub, ann] = [
+      await carrying(await peer(), { allow: true }, limits),
+      await carrying(await peer(), { want: true }, limits)
+    ]
+    const { address, sockets } = await relayTo(t, pub.getAddress('device'))
+    const rpc = await promisify(ann.connect)(address)
+    await add(ann, 'lunch', 1)
+    await counted(pub, 'lunch', 1)
+    ann.errors.length = 0
+    for (const socket of sockets) socket.cork()
+    return { ann, pub, rpc, sockets }
+  }
+
+  test(`lets secret-stack ${version} close a dead connection that carries rooms`, { skip }, async (t) => {
+    const { rpc, sockets } = await stalled(t, { inactivity: 2_500 })
+    for (const socket of sockets) socket.unpipe()
+    t.ok(await until('the connection had closed', () => rpc.closed))
+  })
+
+  test(`carries rooms again in secret-stack ${version} when a stall outlasts a call`, { skip }, async (t) => {
+    const { ann, pub, rpc, sockets } = await stalled(t, {})
+    await until('Ann had called in vain', () => ann.errors.some((message) => message.includes('hello')))
+    for (const socket of sockets) socket.uncork()
+    await add(ann, 'lunch', 2)
+    await counted(pub, 'lunch', 3)
+    t.equal(rpc.closed, false)
   })
 }
 

@@ -11,6 +11,7 @@ import { createIdentity, readIdentity } from '../../../program/host/identity-fil
 import { lack } from '../../support/lack.js'
 import { until } from '../../support/nodes.js'
 import { openRelease, type Project } from '../../support/released.js'
+import { codeOf } from '../../support/thrown.js'
 import { bare, dial, folder, net, relayTo, skip, ssb, started, statusAt, tell } from './support.js'
 
 const { project, why } = openRelease('0.4.0')
@@ -94,6 +95,37 @@ for (const old of ['neither', 'the dialler', 'the other']) {
     for (const socket of sockets) socket.uncork()
     await Promise.all([tell(ann, 'after', bob), tell(bob, 'after', ann)])
     await until('it was coherent', () => current.store.coherent)
+    t.equal(rpc.closed, false)
+  })
+}
+
+for (const version of [6, 8]) {
+  const options = { limits: { pingMs: 100, timeoutMs: 600, helloMs: 200, backoffMsMin: 10, backoffMsMax: 50 } }
+
+  test(`lets secret-stack ${version} close a dead connection at both ends`, { skip }, async (t) => {
+    const config = { timers: { inactivity: 2_500 }, version }
+    const [ann, bob] = await Promise.all([bare(t, config, options), bare(t, config, options)])
+    const { address, sockets } = await relayTo(t, bob.getAddress('device'))
+    const rpc = await promisify(ann.connect)(address)
+    await tell(ann, 'before', bob)
+    for (const socket of sockets) socket.unpipe()
+    await until('both ends had closed', () => rpc.closed && bob.peers[ann.id]?.length === 0)
+    await dial(ann, bob)
+    await tell(ann, 'after', bob)
+    t.equal(bob.peers[ann.id]?.length, 1)
+  })
+
+  test(`replicates again in secret-stack ${version} when a stall outlasts the calls of both ends`, { skip }, async (t) => {
+    const [ann, bob] = await Promise.all([bare(t, { timers: {}, version }, options), bare(t, { timers: {}, version }, options)])
+    const { address, sockets } = await relayTo(t, bob.getAddress('device'))
+    const rpc = await promisify(ann.connect)(address)
+    await tell(ann, 'before', bob)
+    const unanswered = new Set<unknown>()
+    for (const { store } of [ann, bob]) store.on('error', (error) => codeOf(error) === 'ERR_HELLO' && unanswered.add(store))
+    for (const socket of sockets) socket.cork()
+    await until('both ends had called in vain', () => unanswered.size === 2)
+    for (const socket of sockets) socket.uncork()
+    await Promise.all([tell(ann, 'after', bob), tell(bob, 'after', ann)])
     t.equal(rpc.closed, false)
   })
 }

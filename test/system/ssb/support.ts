@@ -35,6 +35,8 @@ export type Peer = {
   }
   friends: { isBlocking(edge: { source: string; dest: string }, done: Done<boolean>): void }
   conn: { connect(address: string, done: Done<Rpc>): void }
+  /** The open connections, by the identity at their other end. */
+  peers: Record<string, Rpc[] | undefined>
   getAddress(scope: string): string
   connect(address: string, done: Done<Rpc>): void
   close(all: boolean, done: Done): void
@@ -59,7 +61,7 @@ export const folder = scratchFolder()
 
 export const dial = (from: Peer, to: Peer): Promise<Rpc> => promisify(from.connect)(to.getAddress('device'))
 
-/** Forwards connections to a peer's address. A test can cork the sockets. */
+/** Forwards connections to a peer's address. A test can cork the sockets, or unpipe them so that not even a close passes. */
 export async function relayTo(t: Test, address: string): Promise<{ address: string; sockets: Socket[] }> {
   const [, port = ''] = /:(\d+)~/.exec(address) ?? []
   const sockets: Socket[] = []
