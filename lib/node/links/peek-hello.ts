@@ -4,6 +4,7 @@
  * A node that looks for more hosts at an address mostly finds one that it has a link to. If it hangs
  * up before its own hello, neither end emits an event, calls `authorize` or syncs a second time.
  */
+import { answeringOnce } from '../../base/answering-once.js'
 import { isObject } from '../../base/json.js'
 import { ignore, type Source, type SourceCallback } from '../../base/pull.js'
 import type { Time } from '../../base/time.js'
@@ -19,7 +20,7 @@ export function peekHello(
   { time, waitMs, signal }: { time: Time; waitMs: number; signal: AbortSignal },
   done: (host: string | null | undefined, rewound: Connection) => void
 ): void {
-  const input = new RewindableSource((abort, cb) => connection.source(abort, cb))
+  const input = new RewindableSource(answeringOnce((abort, cb) => connection.source(abort, cb)))
   const finish = (host: string | null | undefined): void => {
     cancelTimer()
     signal.removeEventListener('abort', giveUp)
