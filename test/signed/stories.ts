@@ -82,6 +82,17 @@ export const stories = {
     same([counts(e, 'bc'), pub.explain('b')[0]?.cells[0]?.pending.map(({ why }) => why)], [[0, 1], ['forbidden']])
   },
 
+  'stores nothing of a hidden identity when the peer sends it unasked'(clock = new Clock()): void {
+    const [pub, b, e] = [hostOf(clock, carl), hostOf(clock, bob), hostOf(clock, eve)]
+    b.counter('b').increment()
+    const more = linkHidingBob(pub, e)
+    clock.run(500)
+    const messages = [...record(clock, b), counter(1, 'e')]
+    more.push(messages.map(({ author, ...message }, i) => ({ ...message, s: [i + 8, author] })) as Frame)
+    clock.run(30_000)
+    same(counts(pub, 'be'), [0, 1])
+  },
+
   'leaves no peer waiting for the acknowledgement of a hidden identity'(clock = new Clock()): void {
     for (const options of [{}, { follow: [bob, eve] }]) {
       const [pub, b, e] = [hostOf(clock, carl, options), hostOf(clock, bob), hostOf(clock, eve)]
