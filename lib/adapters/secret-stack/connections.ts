@@ -60,9 +60,9 @@ export class Connections {
     for (const connection of [...this.#all.values()]) connection.call()
   }
 
-  /** Call when `hiddenFrom` has a new result for an identity. */
-  rehide(identity: string): void {
-    for (const connection of this.#with(identity)) connection.rehide()
+  /** Call when `hiddenFrom` may have new results. */
+  rehide(): void {
+    for (const connection of [...this.#all.values()]) connection.rehide()
   }
 
   /** Refuses all later calls. The store still reports the peers that it expects as `undelivered`. */

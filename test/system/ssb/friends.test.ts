@@ -102,6 +102,36 @@ test('withholds an author at the pub from whom the author blocks, until the unbl
   t.deepEqual(rpcs.map(({ closed }) => closed), [false, false])
 })
 
+for (const what of ['all', 'a list']) {
+  test(`neither fetches nor relays a blocked person, also after a restart, when a pub follows ${what}`, { skip }, async (t) => {
+    // ssb-friends hangs up on Eve herself, so her changes come through another relay.
+    const [keys, bob, eve, relay] = [ssb.generate(), await bare(t), await bare(t), await bare(t)]
+    const follow = what === 'all' ? what : [bob.id, eve.id, relay.id]
+    const first = await app(t, keys, { follow })
+    await Promise.all([dial(eve, relay), dial(relay, first)])
+    await tell(eve, 'before', first)
+    await contact(first, eve, { blocking: true })
+    while (!await promisify(first.friends.isBlocking)({ source: first.id, dest: eve.id }))
+      await tell(first, String(Math.random()), relay)
+    await tell(eve, 'during', relay)
+
+    async function checkBlock(pub: Opened): Promise<void> {
+      await dial(bob, pub)
+      await tell(relay, String(Math.random()), bob)
+      await Promise.all([pub, bob].map(({ store }) => store.ready()))
+      t.deepEqual([statusAt(pub, eve), statusAt(bob, eve)], ['before', undefined])
+    }
+    await checkBlock(first)
+    await first.stop()
+    const second = await app(t, keys, { follow })
+    await dial(relay, second)
+    await checkBlock(second)
+
+    await contact(second, eve, { blocking: false })
+    await until('Bob had caught up', () => statusAt(bob, eve) === 'during')
+  })
+}
+
 test('sends its last write before ssb-conn closes the connections', { skip }, async (t) => {
   const [ann, pub] = await Promise.all([app(t), bare(t)])
   await promisify(ann.conn.connect)(pub.getAddress('device'))
