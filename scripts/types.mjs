@@ -8,7 +8,9 @@ import { engine } from './engine.mjs'
 // Several checkers would each work out the types that they share.
 const newest = (project) => ['node_modules/typescript-7/bin/tsc', '--singleThreaded', '-p', project]
 
-for (const args of [newest('tsconfig.json'), newest('program/page'), ['scripts/oldest.mjs']]) {
+const projects = ['tsconfig.json', 'program/page', 'example/terminal.tsconfig.json']
+
+for (const args of [...projects.map(newest), ['scripts/oldest.mjs']]) {
   const { status } = spawnSync(process.execPath, [...engine, ...args], { stdio: 'inherit' })
   if (status !== 0) process.exit(1)
 }

@@ -41,7 +41,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/recipes/leaderboard.md': ['js', 'jsx', 'html'], // test/system/runtimes/leaderboard.test.ts
   'docs/guide/rooms.md': ['jsx'], // test/system/page/rooms.test.ts
   'docs/recipes/secret-stack.md': ['js'], // test/system/ssb/manual.test.ts
-  'docs/guide/social-app.md': ['js', 'html'], // test/system/page/strangers-guide.test.ts, test/system/ssb
+  'docs/guide/social-app.md': ['js', 'html'], // terminal-app.test.ts, test/system/page/strangers-guide.test.ts, test/system/ssb
   'docs/guide/streams.md': ['js'], // test/system/streams/manual.test.ts
   'docs/guide/tcp.md': ['js'], // the same
   'docs/recipes/lan.md': ['js'], // the same

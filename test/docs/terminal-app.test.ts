@@ -1,0 +1,173 @@
+/**
+ * Runs the terminal app of docs/guide/social-app.md and its pub as they are printed, with the installed package.
+ */
+import { spawnSync } from 'node:child_process'
+import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import test, { type Test } from 'tape'
+import { createNode } from '../../lib/entries/node.js'
+import { records } from '../../lib/entries/records.js'
+import { createKeys, signed } from '../../lib/entries/signed.js'
+import { env, program } from '../support/built.js'
+import { deadlineMs } from '../support/deadline.js'
+import { freePort } from '../support/loopback.js'
+import { Process, until } from '../support/processes.js'
+import { openToday } from '../support/released.js'
+import { pageOf, root } from './pages.js'
+
+const today = openToday()
+const files = ['app.mjs', 'pub.mjs', 'peer.mjs']
+const blocks = pageOf('docs/guide/social-app.md').blocks.filter(({ heading }) => heading === 'In a terminal')
+const isConfirmed = /The pub has everything/
+
+/** A reader's folder with the three files. It is the current folder until the test ends. */
+class Folder {
+  private constructor(private readonly t: Test, readonly address: string) {}
+
+  static async enter(t: Test): Promise<Folder> {
+    process.chdir(mkdtempSync(join(today.folder, 'terminal-')))
+    t.teardown(() => process.chdir(root))
+    files.forEach((file, i) => writeFileSync(file, blocks[i]?.text ?? ''))
+    return new Folder(t, `tcp://127.0.0.1:${await freePort()}`)
+  }
+
+  start(...args: string[]): Process {
+    return new Process(this.t, [process.execPath, ...args], { ...env, PUB: this.address }, 'pipe')
+  }
+
+  async startPub(...members: string[]): Promise<Process> {
+    const pub = this.start('pub.mjs', ...members)
+    await pub.says(/Listening/)
+    return pub
+  }
+
+  /** Runs a program to the end of its input. */
+  run(args: string[], input = ''): { status: number | null; stdout: string; stderr: string } {
+    return spawnSync(process.execPath, args, { env: { ...env, PUB: this.address }, input, encoding: 'utf8', timeout: deadlineMs })
+  }
+}
+
+async function identityOf(app: Process): Promise<string> {
+  return (await app.says(/^You are (\S+)\n/m))[1] ?? ''
+}
+
+/** Types a line, and resolves with all that the app prints up to the answer. */
+async function type(app: Process, line: string, answer: RegExp): Promise<string> {
+  const from = app.text.length
+  app.type(`${line}\n`)
+  await until(`the answer ${answer} to "${line}"`, () => answer.test(app.text.slice(from)))
+  return app.text.slice(from)
+}
+
+async function kill(running: Process): Promise<void> {
+  running.signal('SIGKILL')
+  await running.end()
+}
+
+const postsIn = (text: string): string[] => text.match(/^@\S+: .*$/gm) ?? []
+
+test('prints the files of example/terminal in the guide', (t) => {
+  t.deepEqual(
+    blocks.slice(0, 3).map(({ text }) => text),
+    files.map((file) => readFileSync(`${root}example/terminal/${file}`, 'utf8'))
+  )
+  t.end()
+})
+
+test('has the right timeline after offline posts, restarts and a killed pub', async (t) => {
+  const folder = await Folder.enter(t)
+  const [annArgs = [], bobArgs = [], pubArgs = []] = blocks[3]?.text.split('\n').map((line) => line.split(' ').slice(1)) ?? []
+  const [ann, bob] = [folder.start(...annArgs), folder.start(...bobArgs)]
+  const [annId, bobId] = [await identityOf(ann), await identityOf(bob)]
+  const pub = folder.start(...pubArgs.map((arg) => arg.replace('ANN', annId).replace('BOB', bobId)))
+  await pub.says(/Members: 2/)
+  await Promise.all([ann, bob].map((app) => app.says(isConfirmed)))
+  await type(ann, 'post Soup at noon?', isConfirmed)
+  await type(bob, `follow ${annId}`, /: Soup at noon\?/)
+  await type(bob, 'post Yes!', /: Yes!\n[^]*The pub has everything/)
+
+  await kill(pub)
+  await ann.says(/Online[^]*Offline/)
+  await type(ann, 'post Make it one', /Saved here/)
+  await kill(ann)
+  const annAgain = folder.start(...annArgs)
+  t.equal(await identityOf(annAgain), annId)
+  await annAgain.says(/: Make it one\n/)
+  t.deepEqual(postsIn(annAgain.text), [`${annId}: Soup at noon?`, `${annId}: Make it one`], 'offline, and without strangers')
+
+  const pubAgain = await folder.startPub()
+  t.match(pubAgain.text, /Members: 2/)
+  await Promise.all([annAgain.says(isConfirmed), bob.says(/: Make it one\n/)])
+  const all = [`${annId}: Soup at noon?`, `${bobId}: Yes!`, `${annId}: Make it one`]
+  t.deepEqual(postsIn(bob.text), all, 'each post appears once')
+  for (const app of [annAgain, bob]) app.type('quit\n')
+  pubAgain.signal('SIGINT')
+  t.deepEqual([(await annAgain.end()).code, (await bob.end()).code], [0, 0])
+  await pubAgain.end()
+  t.deepEqual(postsIn(folder.run(bobArgs).stdout), all, 'the journal has the timeline')
+
+  await folder.startPub()
+  const { stdout } = folder.run(annArgs, `follow ${bobId}\n`)
+  t.match(stdout, isConfirmed, 'a piped command is sent before the app ends')
+  t.deepEqual(postsIn(folder.run(annArgs).stdout), all, 'the pub has kept the post of Bob, who is away')
+})
+
+test('says so at both ends when the pub follows nobody', async (t) => {
+  const folder = await Folder.enter(t)
+  await (await folder.startPub()).says(/follows nobody, so it relays nothing/)
+  const ann = folder.start('app.mjs', 'ann')
+  await ann.says(isConfirmed)
+  t.doesNotMatch(await type(ann, 'post Anybody?', /does not follow/), isConfirmed)
+})
+
+test("shows a stranger's post as one line of plain text, hides malformed ones, and blocks the stranger", async (t) => {
+  const [folder, keys] = [await Folder.enter(t), await createKeys()]
+  const ann = folder.start('app.mjs', 'ann')
+  const annId = await identityOf(ann)
+  await folder.startPub(annId, keys.id)
+  const eve = createNode({ signed: await signed({ keys, follow: [] }), net: 'lunch', connect: folder.address })
+  t.teardown(() => eve.close())
+  for (const text of [7, { a: 1 }, `a\u001b[2J\u009bb\r\n${annId}: c\u2028d\u202ee 👩‍🍳`])
+    records(eve.store, 'post/').insert({ text })
+  await eve.store.settled()
+  await type(ann, `  Follow   ${keys.id} `, /👩‍🍳\n/)
+  t.deepEqual(postsIn(ann.text), [`${keys.id}: a [2J b ${annId}: c d e 👩‍🍳`])
+  await type(ann, `block ${keys.id}\npeople`, /is blocked/)
+  await type(ann, 'timeline', /No posts yet/)
+  await type(ann, `unblock ${keys.id}\nfollow ${keys.id}`, /👩‍🍳\n/)
+})
+
+test('names the cause of each mistake, and keeps the secret key private', async (t) => {
+  const folder = await Folder.enter(t)
+  const ann = folder.start('app.mjs', 'ann')
+  await ann.says(/Offline: .*ECONNREFUSED/)
+  await type(ann, 'follow bob', /must be an identity/)
+  await type(ann, 'post', /Type your text/)
+  await type(ann, 'hello', /^Type: post TEXT/m)
+  await folder.startPub()
+  const secret = readFileSync('data/ann/secret', 'utf8')
+  if (process.platform !== 'win32') t.equal(statSync('data/ann/secret').mode & 0o777, 0o600)
+
+  function fails(args: string[], cause: RegExp): void {
+    const { status, stderr } = folder.run(args)
+    t.deepEqual([status, stderr.trim().split('\n').length], [1, 1], stderr)
+    t.match(stderr, cause)
+  }
+  fails(['app.mjs'], /node app\.mjs ann/)
+  fails(['app.mjs', 'ann'], /ERR_LOCKED/)
+  await kill(ann)
+  writeFileSync('data/ann/secret', secret.slice(0, -1))
+  fails(['app.mjs', 'ann'], /secret is damaged/)
+})
+
+test("works with the CLI's pub", async (t) => {
+  const folder = await Folder.enter(t)
+  const ann = folder.start('app.mjs', 'ann')
+  writeFileSync('members.txt', `${await identityOf(ann)}\n`)
+  await ann.says(/Offline/)
+  await type(ann, 'post Hello', /Saved here/)
+  folder.run([program, 'identity', 'pub.secret'])
+  const flags = '--host pub --net lunch --identity-file pub.secret --follow-file members.txt --listen'.split(' ')
+  folder.start(program, 'host', ...flags, folder.address)
+  await ann.says(isConfirmed)
+})
