@@ -9,7 +9,23 @@ import type { Frame } from '../../lib/protocol/wire/message.js'
 import { slidingWindow } from '../../lib/entries/kinds.js'
 import { Clock } from '../support/clock.js'
 import { join } from '../support/stores.js'
-import { ann, bob, carl, eve, give, Hand, hashOf, hostOf, link, Machine, meet, record, refusalsOf, seal } from './hosts.js'
+import {
+  ann,
+  bob,
+  carl,
+  eve,
+  give,
+  Hand,
+  hashOf,
+  hostOf,
+  link,
+  Machine,
+  meet,
+  person,
+  record,
+  refusalsOf,
+  seal
+} from './hosts.js'
 import type { Host, Sealed } from './hosts.js'
 
 const evil = `${eve.id}/e~1`
@@ -33,10 +49,10 @@ function only(messages: Sealed[], name: string): Sealed[] {
 }
 
 /** Connects two hosts. The first hides Bob from the second. Frames that are put into the result reach the first. */
-function linkHidingBob(pub: Host, other: Host): Frame[] {
+function linkHidingBob(pub: Host, other: Host, before: string[] = []): Frame[] {
   const more: Frame[] = []
   const { source, sink } = other.createStream()
-  const { stream } = pub.core.open({ ...sessionOptions({}), hidden: new Set([bob.id]) }, {})
+  const { stream } = pub.core.open({ ...sessionOptions({}), hidden: new Set([...before, bob.id]) }, {})
   join(stream, { source: (abort, done) => (more.length > 0 ? done(null, more.shift()) : source(abort, done)), sink })
   return more
 }
@@ -91,6 +107,21 @@ export const stories = {
     more.push(messages.map(({ author, ...message }, i) => ({ ...message, s: [i + 8, author] })) as Frame)
     clock.run(30_000)
     same(counts(pub, 'be'), [0, 1])
+  },
+
+  'declines a hidden identity that its first list had no place for'(clock = new Clock()): void {
+    const [pub, b, e] = [hostOf(clock, carl), hostOf(clock, bob), hostOf(clock, eve)]
+    b.counter('b').increment()
+    meet(clock, b, e)
+    linkHidingBob(pub, e, Array.from({ length: 64 }, (_, i) => person(String(i)).id))
+    clock.run(1_000)
+    same([counts(pub, 'b'), e.peers().map(({ synced, lag }) => [synced, lag])], [[0], [[true, 0]]])
+    // A later claim of that peer must not cover what it has sent in vain.
+    meet(clock, b, pub)
+    e.counter('e').increment()
+    clock.run(30_000)
+    const claimable = [...pub.replica.sessions].flatMap(({ peer }) => [...peer?.vector.keys() ?? []])
+    same([counts(pub, 'be'), claimable.map(({ id }) => id)], [[1, 1], [authorOf(e)]])
   },
 
   'leaves no peer waiting for the acknowledgement of a hidden identity'(clock = new Clock()): void {
