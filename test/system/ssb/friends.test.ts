@@ -8,6 +8,7 @@ import test, { type Test } from 'tape'
 import { gossip } from '../../../lib/entries/secret-stack.js'
 import { identityOf, type SsbKeys } from '../../../lib/entries/signed.js'
 import { until } from '../../support/nodes.js'
+import { warningsIn } from '../../support/warnings.js'
 import { app, bare, contact, dial, folder, net, skip, ssb, started, statusAt, tell, type Opened } from './support.js'
 
 const following = { following: true }
@@ -131,6 +132,26 @@ for (const what of ['all', 'a list']) {
     await until('Bob had caught up', () => statusAt(bob, eve) === 'during')
   })
 }
+
+test('applies a public block, but reveals no private one, when a pub follows all', { skip }, async (t) => {
+  const warnings = warningsIn(t)
+  const [keys, bob, eve, relay] = [ssb.generate(), await bare(t), await bare(t), await bare(t)]
+  await Promise.all([bob, eve].map((peer) => dial(peer, relay)))
+  const first = await app(t, keys, { follow: 'all' })
+  await contact(first, bob, { blocking: true, recps: [first.id] })
+  await contact(first, eve, { blocking: true })
+  await promisify(first.friends.isBlocking)({ source: first.id, dest: eve.id })
+
+  async function checkBlocks(pub: Opened): Promise<void> {
+    await dial(relay, pub)
+    await tell(eve, String(Math.random()), relay)
+    await tell(bob, String(Math.random()), pub)
+    t.deepEqual([statusAt(pub, eve), warnings.splice(0).map((text) => text.includes('privately blocked'))], [undefined, [true]])
+    await pub.stop()
+  }
+  await checkBlocks(first)
+  await checkBlocks(await app(t, keys, { follow: 'all' }))
+})
 
 test('sends its last write before ssb-conn closes the connections', { skip }, async (t) => {
   const [ann, pub] = await Promise.all([app(t), bare(t)])
