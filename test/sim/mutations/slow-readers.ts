@@ -14,6 +14,8 @@ import {
   onWideLine,
   pingsBesideNewRows,
   relayedPastFullBuffer,
+  rowAgeMsOnLongerRoute,
+  skippedOnDistantLine,
   skippedOnLongerRoute,
   troubles,
   vectorsPerFrame
@@ -26,6 +28,19 @@ export const slowReaderMutations: readonly Mutation[] = [
     name: 'outdated values queue up behind a proxy',
     story: () => behindMs().steady > 1_000,
     patches: [replace('whether a line is probed for a queue', () => () => false)]
+  },
+  {
+    name: 'new rows lengthen a pause, although it cannot spare them',
+    story: () => rowAgeMsOnLongerRoute() >= 1_300,
+    patches: [replace('which changes a pause could not spare', nothing)]
+  },
+  {
+    name: 'a long round trip counts as a queue permanently',
+    story: () => skippedOnDistantLine() >= 5,
+    patches: [replace('which round trip pauses believe', (real) =>
+      function() {
+        return Math.min(real.call(this), 1_000)
+      })]
   },
   {
     name: 'a healthy line is probed',
