@@ -4,7 +4,7 @@
  */
 import type { Test } from 'tape'
 import { Process } from '../../rooms/world/process.js'
-import { Wire, type WireEnd } from '../../rooms/world/wire.js'
+import { Wire, type WireEnd, type WireOptions } from '../../rooms/world/wire.js'
 import type { Feature } from '../what-works-where.js'
 import { startPub, startUser, type HostOptions, type Pub, type Setting, type User } from './hosts.js'
 import { modes } from './modes.js'
@@ -60,12 +60,12 @@ export class World extends WorldTime {
     return { pub, ann: await this.member('ann', pub, options.ann), bob: await this.member('bob', pub) }
   }
 
-  /** Connects through the real codec, with 10 ms each way. Nothing dials again after a cut. */
-  connect(user: User, pub: Pub): Wire {
+  /** Connects through the real codec, by default with 10 ms each way. Nothing dials again after a cut. */
+  connect(user: User, pub: Pub, options: WireOptions = {}): Wire {
     const endOf = (host: Pub, peer: Pub): WireEnd => {
       return { name: host.label, process: new Process(this.clock), stream: host.createStream(peer) }
     }
-    const wire = new Wire(this.clock, endOf(user, pub), endOf(pub, user), {})
+    const wire = new Wire(this.clock, endOf(user, pub), endOf(pub, user), options)
     this.#wires.push(wire)
     return wire
   }
