@@ -4,8 +4,8 @@
 
 export class Subscribers<Subscriber> {
   readonly #byKey = new Map<string, Set<Subscriber>>()
-  /** The distinct lengths of the keys; null if they must be found again. */
-  #lengths: number[] | null = null
+  /** How many keys have each length. */
+  readonly #lengths = new Map<number, number>()
 
   /** The number of keys that have subscribers. */
   get size(): number {
@@ -17,7 +17,7 @@ export class Subscribers<Subscriber> {
   }
 
   join(key: string, subscriber: Subscriber): void {
-    if (this.#lengths?.includes(key.length) === false) this.#lengths.push(key.length)
+    if (!this.#byKey.has(key)) this.#count(key, 1)
     this.#byKey.set(key, (this.#byKey.get(key) ?? new Set()).add(subscriber))
   }
 
@@ -25,17 +25,22 @@ export class Subscribers<Subscriber> {
     const subscribers = this.#byKey.get(key)
     if (subscribers?.delete(subscriber) !== true || subscribers.size > 0) return
     this.#byKey.delete(key)
-    this.#lengths = null
+    this.#count(key, -1)
   }
 
   /** Returns the keys with which a name begins. */
   prefixesOf(name: string): string[] {
-    this.#lengths ??= [...new Set(Array.from(this.#byKey.keys(), ({ length }) => length))]
     const prefixes: string[] = []
-    for (const length of this.#lengths) {
+    for (const length of this.#lengths.keys()) {
       const prefix = name.slice(0, length)
       if (length <= name.length && this.#byKey.has(prefix)) prefixes.push(prefix)
     }
     return prefixes
+  }
+
+  #count({ length }: string, change: number): void {
+    const count = (this.#lengths.get(length) ?? 0) + change
+    if (count === 0) this.#lengths.delete(length)
+    else this.#lengths.set(length, count)
   }
 }
