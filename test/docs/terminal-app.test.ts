@@ -2,7 +2,9 @@
  * Runs the terminal app of docs/guide/social-app.md and its pub as they are printed, with the installed package.
  */
 import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { connect, createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { createNode } from '../../lib/entries/node.js'
@@ -110,6 +112,31 @@ test('has the right timeline after offline posts, restarts and a killed pub', as
   const { stdout } = folder.run(annArgs, `follow ${bobId}\n`)
   t.match(stdout, isConfirmed, 'a piped command is sent before the app ends')
   t.deepEqual(postsIn(folder.run(annArgs).stdout), all, 'the pub has kept the post of Bob, who is away')
+})
+
+test('prints no error when its first sync ends while it quits', async (t) => {
+  const folder = await Folder.enter(t)
+  const offline = folder.run(['app.mjs', 'ann'], `post ${'x'.repeat(10_000)}\n`)
+  await folder.startPub(/^You are (\S+)/.exec(offline.stdout)?.[1] ?? '')
+  // This proxy lets the handshake through, and holds the post back.
+  let release = (): void => {}
+  const proxy = createServer((near) => {
+    const far = connect(Number(new URL(folder.address).port), '127.0.0.1')
+    near.on('error', () => {}).on('data', () => {
+      if (near.bytesRead > 5_000 && far.writableCorked === 0 && !ann.text.includes('hops: 0')) far.cork()
+    })
+    near.pipe(far.on('error', () => {})).pipe(near)
+    release = () => far.uncork()
+  })
+  await once(proxy.listen(0, '127.0.0.1'), 'listening')
+  t.teardown(() => void proxy.close())
+  const PUB = `tcp://127.0.0.1:${(proxy.address() as AddressInfo).port}`
+  const ann = new Process(t, [process.execPath, 'app.mjs', 'ann'], { ...env, PUB }, 'pipe')
+  ann.type('people\nquit\n')
+  await ann.says(/hops: 0/)
+  release()
+  t.equal((await ann.end()).code, 0)
+  t.doesNotMatch(ann.text.replace(/x{9,}/, ''), /ERR_CLOSED/)
 })
 
 test('says so at both ends when the pub follows nobody', async (t) => {
