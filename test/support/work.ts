@@ -2,7 +2,7 @@
  * Measures work without a clock, so that a test of growth gives the same result on every machine.
  */
 
-/** Counts the lookups in maps and sets, the steps of their iterators, and the items that arrays filter, while `run` runs. */
+/** Counts the lookups in maps and sets, additions to sets, steps of their iterators, and items that arrays filter, in `run`. */
 export function workOf(run: () => void): number {
   let work = 0
   const one = (): number => 1
@@ -10,6 +10,7 @@ export function workOf(run: () => void): number {
   const counted: [owner: object, method: PropertyKey, stepsOf: (self: unknown) => number][] = [
     [Map.prototype, 'get', one],
     [Set.prototype, 'has', one],
+    [Set.prototype, 'add', one],
     [Object.getPrototypeOf(new Map().keys()) as object, 'next', one],
     [Object.getPrototypeOf(new Set().keys()) as object, 'next', one],
     [Array.prototype, 'filter', length]

@@ -17,6 +17,8 @@ export class ReadPoller {
   readonly #byName = new Subscribers<Read>()
   /** The calls with news of their own. */
   readonly #due = new Set<Read>()
+  /** The calls' names that have changed since the last poll. A write notes only its name, and visits no call. */
+  readonly #changed = new Set<string>()
   /** The result of `describePeers` at the last poll. */
   #peers = ''
   #cancelPoll = ignore
@@ -31,7 +33,9 @@ export class ReadPoller {
 
   add(text: string, read: Read): void {
     if (this.#all.size === 0) {
-      this.#stopWatching = watchNames(this.core, (_, changed) => this.#byName.of(changed)?.forEach((one) => this.#due.add(one)))
+      this.#stopWatching = watchNames(this.core, (_, changed) => {
+        if (this.#byName.of(changed) !== undefined) this.#changed.add(changed)
+      })
       this.#pollLater()
     }
     this.#all.add(read)
@@ -49,6 +53,7 @@ export class ReadPoller {
     this.#due.delete(read)
     this.#byName.leave(text, read)
     if (this.#all.size > 0) return
+    this.#changed.clear()
     this.#cancelPoll()
     this.#stopWatching()
   }
@@ -58,6 +63,8 @@ export class ReadPoller {
   }
 
   #poll(): void {
+    for (const text of this.#changed) for (const read of this.#byName.of(text) ?? []) this.#due.add(read)
+    this.#changed.clear()
     const peers = this.describePeers()
     const due = [...peers === this.#peers ? this.#due : this.#all]
     this.#peers = peers

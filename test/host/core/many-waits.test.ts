@@ -49,6 +49,18 @@ for (const [name, call] of Object.entries(calls)) {
   })
 }
 
+test('writes a name with the same work when ten times as many reads of that name wait', (t) => {
+  const [few = 0, many = 0] = [20, 200].map((count) => {
+    const counter = storeAt(new Clock(), 'a').counter('orders')
+    for (let i = 0; i < count; i += 1) void counter.read({ peers: 1, timeoutMs })
+    return workOf(() => {
+      for (let i = 0; i < 10; i += 1) counter.increment()
+    })
+  })
+  t.ok(many <= 1.3 * few, `${few} and ${many} steps`)
+  t.end()
+})
+
 /** A store whose peer is played by hand. `acknowledge` says that this peer holds the writes up to a seq. */
 function beforeHand(clock: Clock) {
   const store = storeAt(clock, 'a')
