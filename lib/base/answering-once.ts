@@ -6,7 +6,8 @@
  * `return` repeats each item, and those repetitions must be ignored.
  *
  * Two messages can be equal, so one repetition does not tell the two kinds apart. The first item
- * does: it begins a hello or the header of an export, and the next message never equals it.
+ * does: it begins a hello or the header of an export, and the next message never equals it. So does
+ * a second answer to an older or a synchronous read, which pull-ws never gives.
  */
 import { isBytes } from './json.js'
 import type { Source, SourceCallback } from './pull.js'
@@ -19,6 +20,8 @@ export function answeringOnce<T>(read: Source<T>): Source<T> {
   let reads = 0
   /** Whether the source has repeated its first item. */
   let isRepeating = false
+  /** Whether the source has given a second answer that pull-ws would not give. */
+  let isFaulty = false
   /** The callback of the last read, unless that read was answered synchronously. */
   let receiver: SourceCallback<T> | null = null
   return (abort, cb) => {
@@ -36,10 +39,12 @@ export function answeringOnce<T>(read: Source<T>): Source<T> {
         return cb(end, item)
       }
       if (end) return
+      isFaulty ||= answer !== receiver
+      if (isFaulty) return
       if (isFirstRead && answers === 2) isRepeating = isEqual(item, first)
       // Two messages are never the same object.
       const isRepeated = (typeof item === 'object' && item === first) || (isRepeating && isEqual(item, first))
-      if (answer === receiver && !isRepeated) pushed.push(item)
+      if (!isRepeated) pushed.push(item)
     }
     receiver = null
     read(null, answer)
