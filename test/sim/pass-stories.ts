@@ -76,6 +76,22 @@ export function claimsUnderEndlessRemovals(): boolean {
   })
 }
 
+/** A set is cleared and refilled faster than the link carries it. Returns whether a pass ends. */
+export function claimsUnderEndlessRefills(): boolean {
+  const world = new World({ hosts: { audit: false } })
+  const [a, b] = [world.host('a', { limits: { batchBytes: 150 } }), world.host('b')]
+  const link = world.link(a, b)
+  world.run(100)
+  link.free = false
+  for (let step = 0; step < 120; step += 1) {
+    if (step % 20 === 0) a.clear('set')
+    for (let i = 0; i < (step % 20 === 0 ? 300 : 0); i += 1) a.add('set', `${i}`)
+    link.pass(link.left)
+    world.run(20)
+  }
+  return link.messages(a).some(isPassClaim)
+}
+
 /**
  * During a pass, an unsent counter is deleted and written again. In a group, the relay sees only boxes.
  * Returns whether the marker precedes the claim.
