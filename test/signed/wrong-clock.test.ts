@@ -1,9 +1,10 @@
 /**
- * Tests that a signed store keeps its identity's expiring cells through a start with a wrong clock.
+ * Tests that a signed store keeps its identity's expiring cells through a start with a wrong clock, and
+ * that a relay whose clock jumps hides none.
  */
 import test from 'tape'
 import { Clock } from '../support/clock.js'
-import { ann, bob, hostOf, Machine, meet, refusalsOf, type Host } from './hosts.js'
+import { ann, bob, carl, eve, hostOf, link, Machine, meet, refusalsOf, type Host } from './hosts.js'
 
 const dayMs = 86_400_000
 
@@ -66,5 +67,26 @@ test('removes expired values from the journal and stays the same author when the
   machine.restart().counter('calls').increment()
   t.equal(machine.host.explain('calls')[0]?.cells[0]?.author, before)
   t.ok(before)
+  t.end()
+})
+
+test('delivers an expiring cell by another route when a relay held it while its clock jumped', (t) => {
+  const [clock, wrong] = [new Clock(), { byMs: 0 }]
+  const relay = hostOf(clock, bob, { now: () => clock.date() + wrong.byMs })
+  const [writer, other, reader] = [hostOf(clock, ann), hostOf(clock, carl), hostOf(clock, eve)]
+  link(writer, relay)
+  writer.register('lock').write('mine', { expire: clock.date() + dayMs })
+  writer.counter('calls').increment()
+  meet(clock, writer, other)
+  wrong.byMs = 10 * dayMs
+  t.equal(relay.register('lock').value, undefined)
+  // A host believes its only peer immediately.
+  link(reader, hostOf(clock, eve, { device: 'phone' }))
+  link(reader, relay)
+  clock.run(500)
+  t.equal(reader.counter('calls').value, 1)
+  link(reader, other)
+  clock.run(500)
+  t.equal(reader.register('lock').value, 'mine')
   t.end()
 })
