@@ -27,9 +27,10 @@ async function missingAtReady(sort: Sort, seed: number): Promise<string[]> {
     const reader = await world.user(label, { expect: [pub.host] })
     const wire = world.connect(reader, pub, { bytesPerMs: 30, windowBytes: 500 })
     const ready = reader.store.ready().then(() => load.missingIn(reader.store))
-    let steps = 0
-    do load.step()
-    while (!await world.isSettledIn(stepMs, ready) && (steps += 1) < 3_000)
+    for (let step = 0; step < 3_000; step += 1) {
+      load.step()
+      if (await world.isSettledIn(stepMs, ready)) break
+    }
     missing.push(...(await world.wait(ready, 0)).map((name) => `seed ${seed}: ${label} lacks "${name}"`))
     wire.cut()
     await world.run(stepMs)

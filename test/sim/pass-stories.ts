@@ -1,6 +1,8 @@
 /**
  * Scripted histories of full passes during which the writes go on.
  */
+import { distinct } from '../../lib/entries/kinds.js'
+import { Network, type SimHost } from '../../lib/entries/sim.js'
 import { namesIn, relay } from './copy-stories.js'
 import type { Host } from './host.js'
 import type { Link, Message } from './link.js'
@@ -140,4 +142,22 @@ export function lostAfterLargeRemoval(count: number): number {
     link.pass(link.left)
   }
   return b.have(c.id) < claim ? Infinity : count - b.elements('set').length
+}
+
+/** The sketches of six hosts keep superseding each other for 300 steps. Returns how far another value lags on a narrow link. */
+export function stepsBehindBesideSketches(): number {
+  const network = new Network({ hosts: { audit: false, kinds: [distinct], limits: { batchBytes: 2_000 } } })
+  const [hub, reader] = [network.add('hub'), network.add('reader')]
+  const writers = Array.from({ length: 6 }, (_, i) => network.add(`writer${i}`))
+  for (const { name } of writers) network.link(name, 'hub')
+  let count = 0
+  const add = ({ store }: SimHost): unknown => store.use(distinct, 'seen').add(`${count += 1}`)
+  for (let i = 0; i < 3_000; i += 1) add(hub)
+  network.link('hub', 'reader', { bytesPerMs: 8, windowBytes: 2_000 })
+  for (let step = 0; step < 300; step += 1) {
+    for (const writer of writers) if (network.chance.odds(0.5)) { for (let i = 0; i < 3; i += 1) add(writer) }
+    hub.store.register('step').write(step)
+    network.run(50)
+  }
+  return 299 - Number(reader.store.register('step').value)
 }
