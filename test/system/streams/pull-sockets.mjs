@@ -14,7 +14,11 @@ async function pullWs(use) {
   const web = createServer()
   ws.createServer({ server: web }, use)
   await once(web.listen(0, host), 'listening')
-  return { port: web.address().port, dial: (port, take) => take(ws.connect(`ws://${host}:${port}`)), close: () => web.close() }
+  return {
+    port: web.address().port,
+    dial: (port, take) => take(ws.connect(`ws://${host}:${port}`, { binary: true })),
+    close: () => web.close()
+  }
 }
 
 const multiserver = (transport, hasShs) => async (use, port) => {
