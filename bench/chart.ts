@@ -44,7 +44,7 @@ const style = 'text{font:12px sans-serif;fill:#222}.title{font-weight:bold}.smal
 function barOf(figure: Figure, y: number, max: number): string {
   const { subject, unit, runs } = figure
   const scale = (value: number): number => Math.round(((width - left - 150) * value) / max)
-  const ours = /^(ours|hot|pull-gossip)/.test(subject)
+  const ours = /^(ours|pull-gossip)/.test(subject)
   const [low, high, middle] = [left + scale(Math.min(...runs)), left + scale(Math.max(...runs)), y + bar / 2]
   return [
     text(left - 8, y + 12, subject, 'end'),

@@ -1,46 +1,26 @@
 /**
- * Loads a pub's posts: from a journal, as a room, and from a plain file that is parsed into a Map.
+ * Fills a pub's room with posts, and measures the pauses while the room loads and closes.
  */
-import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type * as Main from '../../index.js'
-import type * as Journals from '../../lib/entries/journal.js'
 import type * as Rooms from '../../lib/entries/rooms.js'
-import type * as Signed from '../../lib/entries/signed.js'
 import { built } from '../built.js'
-import { cpuMs, serve } from '../deeds.js'
+import { serve } from '../deeds.js'
 import { watchTurns } from '../longest-turn.js'
 
 const { createStore } = await built<typeof Main>('index')
-const { openJournal } = await built<typeof Journals>('journal')
 const { createRooms } = await built<typeof Rooms>('rooms')
-const { createKeys, signed } = await built<typeof Signed>('signed')
 
-const [folder = '', sort = ''] = process.argv.slice(2)
-const [journal, plainFile, net] = [join(folder, 'pub'), join(folder, 'plain'), 'posts']
+const [folder = ''] = process.argv.slice(2)
+const [journal, net] = [join(folder, 'pub'), 'posts']
 const postsPerAuthor = 1_000
-const pubKeys = await createKeys()
 
-async function openPub(): Promise<Main.Store> {
-  const who = sort === 'signed' ? { signed: await signed({ keys: pubKeys, follow: 'all' }) } : { host: 'pub' }
-  return createStore({ ...who, net, journal: await openJournal(journal) })
-}
-
-/** Lets one author after the other send its posts of 200 bytes to the pub. Also writes the plain file. */
+/** Lets one author after the other send its posts of 200 bytes to the pub. */
 async function fill(pub: Main.Store, count: number): Promise<void> {
-  const lines: string[] = []
   for (let author = 0; author < count / postsPerAuthor; author += 1) {
-    const keys = await createKeys()
-    const writer = createStore({
-      ...sort === 'signed' ? { signed: await signed({ keys, follow: [] }) } : { host: `host-${author}` },
-      net
-    })
+    const writer = createStore({ host: `host-${author}`, net })
     for (let i = 0; i < postsPerAuthor; i += 1) {
-      const [name, post] = [`${sort === 'signed' ? keys.id : author}/posts/${i}`, {
-        text: `post ${i} of ${author} `.padEnd(190, 'x')
-      }]
-      writer.register(name).write(post)
-      lines.push(JSON.stringify([name, author, i, Date.now(), post]))
+      writer.register(`${author}/posts/${i}`).write({ text: `post ${i} of ${author} `.padEnd(190, 'x') })
     }
     const [up, down] = [writer.createStream({ receive: false }), pub.createStream({ expected: false })]
     up.sink(down.source)
@@ -50,7 +30,6 @@ async function fill(pub: Main.Store, count: number): Promise<void> {
   }
   await pub.compact()
   await pub.close()
-  writeFileSync(plainFile, lines.join('\n'))
 }
 
 function checkCount(found: number, count: number): void {
@@ -58,26 +37,6 @@ function checkCount(found: number, count: number): void {
 }
 
 const deeds = {
-  fill: async (count: number) => fill(await openPub(), count),
-
-  /** The CPU of a start from the journal. */
-  async load(count: number): Promise<number> {
-    const beforeMs = cpuMs()
-    const pub = await openPub()
-    const spentMs = cpuMs() - beforeMs
-    checkCount(pub.names().length, count)
-    await pub.close()
-    return spentMs
-  },
-
-  /** The CPU to parse the plain file into a Map. */
-  parse(count: number): number {
-    const beforeMs = cpuMs()
-    const rows = readFileSync(plainFile, 'utf8').split('\n').map((line) => JSON.parse(line) as [name: string, ...unknown[]])
-    checkCount(new Map(rows.map((row) => [row[0], row])).size, count)
-    return cpuMs() - beforeMs
-  },
-
   async fillRoom(count: number): Promise<void> {
     const rooms = await createRooms({ host: 'pub', journal })
     await fill(await rooms.open(net), count)

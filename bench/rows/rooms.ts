@@ -135,7 +135,7 @@ function oneRoom(bench: Bench): Promise<Measured> {
 function largeRoom(bench: Bench): Promise<Measured> {
   const count = bench.size(100_000, 5_000)
   return inFolder(async (folder) => {
-    const start = () => bench.fork<PostsDeeds>('posts', 'unsigned', folder)
+    const start = () => bench.fork<PostsDeeds>('posts', 'pub', folder)
     const filler = await start()
     await filler.do('fillRoom', count)
     await filler.end()
