@@ -165,7 +165,7 @@ export const scenarios = {
     await fleet.run(20_000)
     const rate = Math.round((fleet.bytes - bytes) / 20 / size)
     trial.figures['idle bytes a second and host'] = rate
-    // docs/reference/mesh.md has these figures.
+    // docs/reference/benchmarks.md has these figures.
     trial.must(size > 30 || rate <= (size > 8 ? 2_500 : 550), `${rate} idle bytes a second`)
     const links = fleet.running.map(({ node }) => node.peers().length)
     trial.figures['links a host'] = Math.round(links.reduce((sum, one) => sum + one) / size)
