@@ -7,9 +7,9 @@
  *
  * Two messages can be equal, so one repetition does not tell the two kinds apart. The first item
  * does: it begins a hello or the header of an export, and the next message never equals it. So does
- * a second answer to an older or a synchronous read, which pull-ws never gives.
+ * a second answer that pull-ws never gives: to an older or a synchronous read, or without an item.
  */
-import { isBytes } from './json.js'
+import { encoder, isBytes } from './json.js'
 import type { Source, SourceCallback } from './pull.js'
 
 /** Returns a source that answers each read once. Further messages wait in memory for the next reads. */
@@ -39,7 +39,7 @@ export function answeringOnce<T>(read: Source<T>): Source<T> {
         return cb(end, item)
       }
       if (end) return
-      isFaulty ||= answer !== receiver
+      isFaulty ||= answer !== receiver || item === undefined
       if (isFaulty) return
       if (isFirstRead && answers === 2) isRepeating = isEqual(item, first)
       // Two messages are never the same object.
@@ -52,6 +52,8 @@ export function answeringOnce<T>(read: Source<T>): Source<T> {
   }
 }
 
-function isEqual(a: unknown, b: unknown): boolean {
+/** A text equals its bytes, because a stage that converts items may repeat each in its other form. */
+function isEqual(...items: [unknown, unknown]): boolean {
+  const [a, b] = items.map((item) => (typeof item === 'string' ? encoder.encode(item) : item))
   return a === b || (isBytes(a) && isBytes(b) && a.length === b.length && a.every((byte, i) => byte === b[i]))
 }
