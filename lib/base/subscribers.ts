@@ -2,45 +2,50 @@
  * Keeps subscribers by name or by prefix.
  */
 
-export class Subscribers<Subscriber> {
-  readonly #byKey = new Map<string, Set<Subscriber>>()
-  /** How many keys have each length. */
-  readonly #lengths = new Map<number, number>()
+/** The subscribers of one key. An older key has a lower `serial`. */
+type Group<Subscriber> = { serial: number; subscribers: Set<Subscriber> }
 
-  /** The number of keys that have subscribers. */
-  get size(): number {
-    return this.#byKey.size
+export class Subscribers<Subscriber> {
+  /** By the length of the key, and then by the key, oldest first. */
+  readonly #byLength = new Map<number, Map<string, Group<Subscriber>>>()
+  #serial = 0
+
+  get isEmpty(): boolean {
+    return this.#byLength.size === 0
   }
 
   of(key: string): ReadonlySet<Subscriber> | undefined {
-    return this.#byKey.get(key)
+    return this.#byLength.get(key.length)?.get(key)?.subscribers
   }
 
   join(key: string, subscriber: Subscriber): void {
-    if (!this.#byKey.has(key)) this.#count(key, 1)
-    this.#byKey.set(key, (this.#byKey.get(key) ?? new Set()).add(subscriber))
+    this.#serial += 1
+    const groups = this.#byLength.get(key.length) ?? new Map<string, Group<Subscriber>>()
+    const group = groups.get(key) ?? { serial: this.#serial, subscribers: new Set() }
+    group.subscribers.add(subscriber)
+    this.#byLength.set(key.length, groups.set(key, group))
   }
 
   leave(key: string, subscriber: Subscriber): void {
-    const subscribers = this.#byKey.get(key)
-    if (subscribers?.delete(subscriber) !== true || subscribers.size > 0) return
-    this.#byKey.delete(key)
-    this.#count(key, -1)
+    const groups = this.#byLength.get(key.length)
+    const subscribers = groups?.get(key)?.subscribers
+    if (groups === undefined || subscribers?.delete(subscriber) !== true || subscribers.size > 0) return
+    groups.delete(key)
+    if (groups.size === 0) this.#byLength.delete(key.length)
   }
 
-  /** Returns the keys with which a name begins. */
+  /** Returns the keys with which a name begins, ordered by the oldest key of the same length. */
   prefixesOf(name: string): string[] {
     const prefixes: string[] = []
-    for (const length of this.#lengths.keys()) {
+    for (const [length, groups] of this.#byLength) {
       const prefix = name.slice(0, length)
-      if (length <= name.length && this.#byKey.has(prefix)) prefixes.push(prefix)
+      if (groups.has(prefix)) prefixes.push(prefix)
     }
-    return prefixes
+    return prefixes.sort((a, b) => this.#oldestSerialOf(a.length) - this.#oldestSerialOf(b.length))
   }
 
-  #count({ length }: string, change: number): void {
-    const count = (this.#lengths.get(length) ?? 0) + change
-    if (count === 0) this.#lengths.delete(length)
-    else this.#lengths.set(length, count)
+  #oldestSerialOf(length: number): number {
+    const [oldest] = this.#byLength.get(length)?.values() ?? []
+    return oldest?.serial ?? 0
   }
 }

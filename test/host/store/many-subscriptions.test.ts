@@ -144,3 +144,18 @@ test('shows the latest call of here that has not left, in whichever order the ca
   t.deepEqual([1, 2, 1, 3, 3, 0].map(shownAfter), [{ n: 3 }, { n: 3 }, { n: 3 }, { n: 0 }, { n: 0 }, undefined])
   t.end()
 })
+
+test('calls nested queries in the order of their subscriptions when an earlier query has ended', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a')
+  const heard: string[] = []
+  const [stop] = ['room/1/', 'room/', 'room/2/'].map((prefix) => store.query({ prefix }).subscribe(() => heard.push(prefix)))
+  store.counter('room/1/calls').increment()
+  clock.run(10)
+  t.deepEqual(heard.splice(0), ['room/1/', 'room/'])
+  stop?.()
+  store.counter('room/2/calls').increment()
+  clock.run(10)
+  t.deepEqual(heard, ['room/', 'room/2/'])
+  t.end()
+})

@@ -47,7 +47,7 @@ export class QueryCatalog {
     this.rankings = new RankingCache(core, this.feed, this.slicer)
     this.clientRankings = new RankingCache(core, this.feed, this.slicer)
     this.index.listeners.add(({ kind, text }) => {
-      if (this.byPrefix.size === 0) return
+      if (this.byPrefix.isEmpty) return
       const name = store.titleOf(kind, text)
       for (const prefix of this.byPrefix.prefixesOf(name)) for (const take of this.byPrefix.of(prefix) ?? []) take({ kind, name })
     })
