@@ -10,7 +10,7 @@ export function medianText({ runs }: Figure): string {
 }
 
 /** The runs of these rows differ so much that a median alone would mislead. */
-const rowsWithRanges = ['ring', 'routes']
+const rowsWithRanges = ['ring', 'routes', 'sources']
 
 /** The median with its unit. In some rows, the lowest and the highest run follow in brackets. */
 export function figureText(row: string, figure: Figure, unit = ''): string {

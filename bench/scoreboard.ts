@@ -28,6 +28,7 @@ const contests: Record<string, Contest> = {
   saturated: { title: 'Eight hosts at full speed', rates: /./ },
   routes: { title: 'Simulated meshes on lines of 20 to 150 ms, without packet loss; each run has other lines' },
   reconnect: { title: 'Bytes of a reconnect; rivals hold a tenth of our names or fewer, but as many writers' },
+  sources: { title: 'Simulated first sync of 5 MB from three peers, at 10 Mbit/s; each run has other lines' },
   lines: { title: 'First sync of pages over slow lines', rates: /pages that finished/, derived: /times the time/ },
   idle: { title: 'An idle connection; rivals hold a hundredth of our names, which we hash once in the first 20 s' },
   stalled: { title: 'Growth of the heap while a peer is stopped' },

@@ -1,5 +1,5 @@
 /**
- * Runs pull-gossip, epidemic-broadcast-trees and a plain flood on a virtual clock.
+ * Runs pull-gossip, epidemic-broadcast-trees, Yjs and a plain flood on a virtual clock.
  */
 import type * as Main from '../../index.js'
 import type { Source, SourceCallback } from '../../lib/base/pull.js'
@@ -25,19 +25,19 @@ export type CreateHost = (options: HostOptions) => Promise<MeshHost>
 
 type Change = [name: string, value: string]
 
-/** A rival's end of a connection. Each chunk is one line of JSON. */
-class JsonLines<Message> implements Duplex {
+/** A rival's end of a connection. Each chunk is one message. */
+class Chunks implements Duplex {
   private readonly queue: Uint8Array[] = []
   private openRead: SourceCallback<Uint8Array> | null = null
 
-  constructor(private readonly onMessage: (message: Message) => void, private readonly onDrain = (): void => {}) {}
+  constructor(private readonly onChunk: (chunk: Uint8Array) => void, private readonly onDrain = (): void => {}) {}
 
   get isFull(): boolean {
     return this.openRead === null
   }
 
-  send(message: Message): void {
-    const [cb, chunk] = [this.openRead, Buffer.from(`${JSON.stringify(message)}\n`)]
+  sendChunk(chunk: Uint8Array): void {
+    const cb = this.openRead
     this.openRead = null
     if (cb === null) this.queue.push(chunk)
     else cb(null, chunk)
@@ -51,10 +51,20 @@ class JsonLines<Message> implements Duplex {
 
   sink(read: Source<Uint8Array>): void {
     read(null, (end, chunk) => {
-      if (end) return
-      this.onMessage(JSON.parse(new TextDecoder().decode(chunk)) as Message)
+      if (end || chunk === undefined) return
+      this.onChunk(chunk)
       this.sink(read)
     })
+  }
+}
+
+class JsonLines<Message> extends Chunks {
+  constructor(onMessage: (message: Message) => void, onDrain?: () => void) {
+    super((chunk) => onMessage(JSON.parse(new TextDecoder().decode(chunk)) as Message), onDrain)
+  }
+
+  send(message: Message): void {
+    this.sendChunk(Buffer.from(`${JSON.stringify(message)}\n`))
   }
 }
 
@@ -92,7 +102,8 @@ const ebt: CreateHost = async ({ host, writers, clock, onChange }) => {
     id: host,
     getClock: (_, cb) => cb(null, {}),
     setClock() {},
-    getAt: ({ id, sequence }, cb) => cb(null, logs.get(id)?.[sequence - 1]),
+    // Synchronous answers overflow the stack in a long catch-up.
+    getAt: ({ id, sequence }, cb) => void clock.after(0, () => cb(null, logs.get(id)?.[sequence - 1])),
     append: (entry, cb) => cb(append(entry))
   })
   for (const writer of writers) tree.request(writer, true)
@@ -110,6 +121,34 @@ const ebt: CreateHost = async ({ host, writers, clock, onChange }) => {
         end() {}
       })
       return lines
+    }
+  }
+}
+
+/** As in y-protocols, each end sends its state vector, and answers the other's with one update. */
+const yjs: CreateHost = async ({ onChange }) => {
+  const Y = await import('yjs')
+  const [vector, update] = [0, 1]
+  const doc = new Y.Doc()
+  const values = doc.getMap<string>('values')
+  const peers: Chunks[] = []
+  const send = (peer: Chunks, type: number, body: Uint8Array): void => peer.sendChunk(Buffer.concat([Buffer.of(type), body]))
+  values.observe(({ keysChanged }, { local }) => {
+    for (const name of keysChanged) if (!local && name !== null) onChange(name)
+  })
+  doc.on('update', (bytes, from) => {
+    for (const peer of peers) if (peer !== from) send(peer, update, bytes)
+  })
+  return {
+    write: (name, value) => values.set(name, value),
+    connect() {
+      const peer: Chunks = new Chunks((chunk) => {
+        if (chunk[0] === vector) send(peer, update, Y.encodeStateAsUpdate(doc, chunk.subarray(1)))
+        else Y.applyUpdate(doc, chunk.subarray(1), peer)
+      })
+      peers.push(peer)
+      send(peer, vector, Y.encodeStateVector(doc))
+      return peer
     }
   }
 }
@@ -135,4 +174,4 @@ const flood: CreateHost = ({ onChange }) => {
   })
 }
 
-export const systems = { ours, 'EBT': ebt, 'plain flood': flood }
+export const systems = { ours, 'EBT': ebt, yjs, 'plain flood': flood }
