@@ -4,7 +4,9 @@
 import fc from 'fast-check'
 import test from 'tape'
 import { SeqSet } from '../../../lib/protocol/log/seq-set.js'
+import { Chance } from '../../../lib/sim/chance.js'
 import { holds } from '../../support/property.js'
+import { slow } from '../../support/slow.js'
 
 const seqMax = 60
 
@@ -22,6 +24,7 @@ class Model {
     const before = this.seqs.size
     for (let seq = from; seq <= to; seq += 1) this.seqs.add(seq)
     const news = this.seqs.size > before
+    if (rangesMax === Infinity) return news
     for (const [low, high] of this.dots().slice(0, -rangesMax)) for (let seq = low; seq <= high; seq += 1) this.seqs.delete(seq)
     return news
   }
@@ -38,7 +41,8 @@ class Model {
 
   dots(max = Infinity): [number, number][] {
     const dots: [number, number][] = []
-    for (const seq of [...this.seqs].filter((s) => s > this.have && s <= max).sort((a, b) => a - b)) {
+    const { have } = this
+    for (const seq of [...this.seqs].filter((s) => s > have && s <= max).sort((a, b) => a - b)) {
       const last = dots.at(-1)
       if (last !== undefined && last[1] === seq - 1) last[1] = seq
       else dots.push([seq, seq])
@@ -152,6 +156,65 @@ test('makes a copy that is equal and independent', (t) => {
       return alike(held, model) && alike(copy, twin)
     }),
     500
+  )
+  t.end()
+})
+
+test('matches a plain set when it has thousands of ranges', slow, (t) => {
+  const [top, all] = [12_000, new SeqSet()]
+  all.raise(top)
+  holds(
+    t,
+    'in its ranges, its answers and its counts, while ranges are added, joined and forgotten',
+    fc.property(fc.nat(), fc.constantFrom(700, Infinity), (seed, max) => {
+      const [chance, model] = [new Chance(seed), new Model()]
+      let held = new SeqSet()
+      for (let round = 0; round < 8; round += 1) {
+        const sizeMax = chance.pick([0, 0, 3, 40, 2_000])
+        for (let i = 0; i < 2_000 / (1 + sizeMax); i += 1) {
+          const from = chance.whole(1, top - sizeMax)
+          const to = from + chance.whole(0, sizeMax)
+          if (held.take(from, to, Infinity) !== model.take(from, to, Infinity)) return false
+        }
+        const [have, cut] = [chance.whole(0, 300 * round), chance.whole(0, top)]
+        if (held.raise(have) !== model.raise(have)) return false
+        for (const one of [held, model]) one.note(top + 2 + 2 * round, max)
+        const lacked = Array.from({ length: top }, (_, i) => i + 1).filter((seq) => !model.seqs.has(seq))
+        if (!alike(held, model) || all.missing(held) !== lacked.length || lacked.some((seq) => held.covers(seq))) return false
+        if (all.missing(held, cut) !== lacked.filter((seq) => seq <= cut).length) return false
+        if (chance.odds(0.3)) held = held.copy()
+      }
+      return true
+    }),
+    30
+  )
+  t.end()
+})
+
+test('shortens a long claim to ranges that have the same effect', (t) => {
+  const scattered = fc.array(
+    fc.record({ act: fc.constant('note' as const), from: fc.integer({ min: 1, max: seqMax }), size: fc.nat(0) }),
+    {
+      minLength: 15,
+      maxLength: 40
+    }
+  )
+  holds(
+    t,
+    'on any set, and with any limit',
+    fc.property(scattered, steps, fc.nat(10), fc.integer({ min: 1, max: 3 }), (theirs, ours, have, max) => {
+      const claim = made(theirs, Infinity).held
+      claim.raise(have)
+      const { held } = made(ours, max)
+      const after = (ranges: [number, number][]): unknown => {
+        const copy = held.copy()
+        copy.raise(Math.min(claim.have, held.seen))
+        for (const [from, to] of ranges.reverse()) if (from <= held.seen) copy.take(from, Math.min(to, held.seen), max)
+        return [copy.have, copy.ranges()]
+      }
+      return same(after(claim.rangesFor(held, max)), after(claim.ranges()))
+    }),
+    5_000
   )
   t.end()
 })
