@@ -14,6 +14,9 @@ type Group = { seqs: Seqs; beganAt: number }
 /** A peer is behind if a change has waited this long, and the peer has neither it nor a later one of its author. */
 const behindMs = 1_000
 
+/** A walk through more of the peer's ranges than this is resumed at its next vector, and not repeated. */
+const repeatedRangesMax = 32
+
 export class PeerProgress {
   /** When the peer last got some of the awaited changes. */
   advancedAt = 0
@@ -21,6 +24,13 @@ export class PeerProgress {
   isSkipping = false
   #awaited: Seqs | null = null
   #lacked = 0
+  /** By entry of the peer's vector: the seq at which a long walk of `#receivedTo` has ended. */
+  readonly #walkedTo = new WeakMap<SeqSet, Seq>()
+
+  /** Call when a change is held back. It may lie below those that the peer has received. */
+  held(seq: Seq, entry: SeqSet | undefined): void {
+    if (entry !== undefined && seq <= (this.#walkedTo.get(entry) ?? 0)) this.#walkedTo.delete(entry)
+  }
 
   /**
    * Call at each vector of the peer, with the held-back changes in groups, the oldest first. Returns how many
@@ -29,7 +39,7 @@ export class PeerProgress {
   review(groups: readonly Group[], peer: Peer, now: number): number {
     const found: Seqs = new Map()
     const receivedOf = (author: Author): Seq => {
-      const seq = found.get(author) ?? receivedTo(author, peer.held(author))
+      const seq = found.get(author) ?? this.#receivedTo(author, peer.held(author))
       found.set(author, seq)
       return seq
     }
@@ -54,19 +64,22 @@ export class PeerProgress {
     const oldest = groups.find(({ seqs }) => [...seqs].some(([author, seq]) => seq > (peer.held(author)?.top ?? 0)))
     return oldest !== undefined && oldest.beganAt < now - behindMs
   }
-}
 
-/** Returns the seq up to which `held` has all live changes. Its gaps below that are superseded changes. */
-function receivedTo({ series }: Author, held: SeqSet | undefined): Seq {
-  let received = held?.have ?? 0
-  for (const [from, to] of held?.ranges() ?? []) {
-    let next = Infinity
-    series.after(received, ({ seq }) => {
-      next = seq
-      return false
-    })
-    if (next < from) break
-    received = to
+  /** Returns the seq up to which `held` has all live changes. Its gaps below that are superseded changes. */
+  #receivedTo({ series }: Author, held: SeqSet | undefined): Seq {
+    if (held === undefined) return 0
+    let received = Math.max(held.have, this.#walkedTo.get(held) ?? 0)
+    for (let walked = 1; received < held.top; walked += 1) {
+      let next = Infinity
+      series.after(received, ({ seq }) => {
+        next = seq
+        return false
+      })
+      const [, to] = held.rangeUpTo(next)
+      if (to <= received) break
+      received = to
+      if (walked > repeatedRangesMax) this.#walkedTo.set(held, received)
+    }
+    return received
   }
-  return received
 }
