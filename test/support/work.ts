@@ -2,19 +2,31 @@
  * Measures work without a clock, so that a test of growth gives the same result on every machine.
  */
 
+type Counted = [owner: object, method: PropertyKey, stepsOf: (self: unknown) => number]
+
+const one = (): number => 1
+const length = (array: unknown): number => (array as unknown[]).length
+
 /** Counts the lookups in maps and sets, additions to sets, steps of their iterators, and items that arrays filter, in `run`. */
 export function workOf(run: () => void): number {
-  let work = 0
-  const one = (): number => 1
-  const length = (array: unknown): number => (array as unknown[]).length
-  const counted: [owner: object, method: PropertyKey, stepsOf: (self: unknown) => number][] = [
+  return count(run, [
     [Map.prototype, 'get', one],
     [Set.prototype, 'has', one],
     [Set.prototype, 'add', one],
     [Object.getPrototypeOf(new Map().keys()) as object, 'next', one],
     [Object.getPrototypeOf(new Set().keys()) as object, 'next', one],
     [Array.prototype, 'filter', length]
-  ]
+  ])
+}
+
+/** Counts the items that arrays may move or copy, the calls of `push`, and those of `Math.min` and `Math.max`, in `run`. */
+export function listWorkOf(run: () => void): number {
+  const moves = ['splice', 'slice', 'shift', 'unshift'].map((method): Counted => [Array.prototype, method, length])
+  return count(run, [...moves, [Array.prototype, 'push', one], [Math, 'min', one], [Math, 'max', one]])
+}
+
+function count(run: () => void, counted: readonly Counted[]): number {
+  let work = 0
   const undo = counted.map(([owner, method, stepsOf]) => {
     const real = Reflect.get(owner, method) as () => unknown
     Reflect.set(owner, method, function(this: unknown, ...args: unknown[]): unknown {
