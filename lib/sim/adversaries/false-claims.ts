@@ -3,6 +3,7 @@
  * other hosts' names.
  */
 import type { Message } from '../../protocol/wire/message.js'
+import { packRanges } from '../../protocol/wire/packed-ranges.js'
 import type { WireChange } from '../checks/message-reader.js'
 import type { AdversaryLink } from './adversary-link.js'
 import type { Behaviour, AdversaryContext } from './context.js'
@@ -36,7 +37,7 @@ export function miser(context: AdversaryContext): Behaviour {
   }
 }
 
-/** Sends random claims: everything, nothing, or ranges with many holes. */
+/** Sends random claims: everything, nothing, or ranges with many holes and in any order. */
 export function waverer(context: AdversaryContext): Behaviour {
   const { chance, traffic } = context
   return {
@@ -47,12 +48,30 @@ export function waverer(context: AdversaryContext): Behaviour {
       if (chance.odds(0.2)) {
         link.say({ w: Object.fromEntries([...traffic.authors].map(([author]) => [author, chance.whole(0, 9)])) })
       }
+      if (chance.odds(0.2)) link.say(scattered(context, link))
     }
   }
 }
 
 function holes(have: number, count: number): [number, number][] {
   return Array.from({ length: count }, (_, i) => [have + 2 + 2 * i, have + 2 + 2 * i])
+}
+
+/**
+ * Returns a frame with thousands of ranges, in every field that has ranges. Its messages are falling or
+ * shuffled, and their ranges lie between those of earlier frames.
+ */
+function scattered(context: AdversaryContext, link: AdversaryLink): object[] {
+  const { chance } = context
+  const [messages, rangesEach] = [20, 100]
+  const [author, offset] = [context.anyAuthor(), chance.whole(0, 3)]
+  const falling = Array.from({ length: messages }, (_, i) => {
+    const ranges = holes(2 * rangesEach * (messages - 1 - i) + offset, rangesEach)
+    const [a, d, packed] = [{ [author]: 0 }, { [author]: ranges }, { [author]: packRanges(ranges, 0) }]
+    const have = { a, u: link.said, ...chance.pick([{ y: true }, { y: 'these' }, {}]) }
+    return chance.pick([{ ...have, d }, { ...have, ranges: packed }, { ...have, got: packed }, { w: a, d }])
+  })
+  return chance.odds(0.5) ? falling : chance.shuffled(falling)
 }
 
 /** Forwards only a part of the changes, and claims to have sent all. */
