@@ -1,7 +1,7 @@
 /**
  * Tests that the default limits are frozen and consistent, and that overrides are validated.
  */
-import { readFileSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import test, { type Test } from 'tape'
 import { isGossipError } from '../../lib/base/errors.js'
 import { hostLimits } from '../../lib/host/core/host-limits.js'
@@ -168,10 +168,11 @@ test('leaves room in a frame for the largest change', (t) => {
   t.end()
 })
 
-test('has the defaults that docs/spec/protocol.md states', (t) => {
-  const page = readFileSync(new URL('../../docs/spec/protocol.md', import.meta.url), 'utf8')
+test('has the defaults that the pages under docs/spec state', (t) => {
+  const folder = new URL('../../docs/spec/', import.meta.url)
+  const page = readdirSync(folder).map((name) => readFileSync(new URL(name, folder), 'utf8')).join('')
   const units = new Map([['s', 1_000], ['MiB', 1 << 20]])
-  const told = [...page.matchAll(/`(\w+)` \(([\d,]+) ?(\w*)\)/g)].filter(([, name = '']) => Object.hasOwn(limits, name))
+  const told = [...page.matchAll(/`(\w+)`\s\(([\d,]+)\s?(\w*)\)/g)].filter(([, name = '']) => Object.hasOwn(limits, name))
   t.ok(told.length >= 10, `${told.length} are told`)
   for (const [, name = '', number = '', unit = ''] of told) {
     t.equal(limits[name as keyof Limits], Number(number.replaceAll(',', '')) * (units.get(unit) ?? 1), name)

@@ -1,5 +1,5 @@
 /**
- * Tests that docs/spec/protocol.md says enough about sketches: a second implementation computes the
+ * Tests that docs/spec/sketches.md says enough about sketches: a second implementation computes the
  * page's test vector, and compares vectors with a store.
  */
 import { readFileSync } from 'node:fs'
@@ -22,8 +22,8 @@ import {
 } from './second-sketch.js'
 import { offer, sketchingStore, writersOf } from './sketching-store.js'
 
-const page = readFileSync(new URL('../../../docs/spec/protocol.md', import.meta.url), 'utf8')
-const example = /^### Symbols$.*?^```text\n(.*?)\n```/ms.exec(page)?.[1]?.split('\n') ?? []
+const page = readFileSync(new URL('../../../docs/spec/sketches.md', import.meta.url), 'utf8')
+const example = /^## Symbols$.*?^```text\n(.*?)\n```/ms.exec(page)?.[1]?.split('\n') ?? []
 
 test('gets the values that Linux publishes for HalfSipHash-1-3 when the second implementation hashes', (t) => {
   const hashes = [[], [0, 1], [0, 1, 2, 3]].map((bytes) => halfSipHash(Buffer.from(bytes), 0x03020100n, 0x07060504n))

@@ -14,7 +14,7 @@ import type { Incoming } from '../../../protocol/replica/incoming.js'
 import type { Replica } from '../../../protocol/replica/replica.js'
 import { highestStamp, RegisterWrite } from '../../../protocol/kinds/register.js'
 
-/** Beyond this many marks, the first mark of the first author is forgotten. */
+/** Bounds the memory. Beyond this many marks, the first mark of the first author is forgotten. */
 const marksMax = 10_000
 
 /** An author's changes up to `upto` existed when the log ended at `at`, and this host's next write was `nextSeq`. */
