@@ -2,6 +2,7 @@
  * Defines `roomsInPostgres`, its options, and the start of rooms on it.
  */
 import { messageOf } from '../base/errors.js'
+import { inspect } from '../base/inspectable.js'
 import { isWhole } from '../base/limits.js'
 import { checkOptions, type Rules } from '../base/option-rules.js'
 import { realTime, steady } from '../base/time.js'
@@ -65,6 +66,11 @@ export class PostgresStorage {
     this.settings = { ...defaults, ...settings }
     this.connect = (canCreate = true) => Database.open(source, this.settings, canCreate)
     for (const doubt of this.url?.doubts ?? []) warn(`the URL of PostgreSQL (${this.label}): ${doubt}`)
+  }
+
+  /** @internal */
+  [inspect](): unknown {
+    return { database: this.label, schema: this.settings.schema }
   }
 
   /** @internal `createRooms` calls it. */
