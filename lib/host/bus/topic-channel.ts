@@ -10,7 +10,6 @@ import type { Topic } from '../../protocol/events/topic.js'
 import { flawIn, textOf } from '../../base/json.js'
 import { eventKind } from '../../protocol/kinds/event.js'
 import type { Core } from '../core/core.js'
-import { missingPart } from '../core/from-parts.js'
 
 export type ChannelOptions = DeliveryOptions & {
   /** How many events are kept for disconnected hosts. */
@@ -32,7 +31,8 @@ export class TopicChannel {
     private readonly reader: TopicReader
   ) {
     const { eventBuffer } = core.replica
-    if (eventBuffer === null) throw missingPart('events', 'a bus or a flood')
+    if (eventBuffer === null)
+      throw misuse('a bus or a flood needs the part "events": in a page, use createFullNode, or give createRooms parts: allParts')
     this.events = eventBuffer
     this.#topic = eventBuffer.open(name, options.max)
     this.#delivery = eventBuffer.deliveries.get(this.#topic) ?? new Delivery(eventBuffer, this.#topic, options.replay)

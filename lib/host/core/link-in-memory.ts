@@ -32,7 +32,9 @@ export function link(a: Linkable, b: Linkable): () => void {
     if (typeof one?.createStream !== 'function') throw misuse(`link joins two stores, floods, buses or cores, not ${shown(one)}`)
   }
   if (a.host === b.host)
-    throw misuse(`link needs two different hosts, but both are called "${a.host}": give each its own name in the option host`)
+    throw misuse(
+      `link needs two different hosts, but both are called "${a.host}": give each its own name in the option host or, if they are signed, its own device and journal`
+    )
   const left = a.createStream({ host: b.host, id: b.host })
   const cut = (): void => left.source(true, () => {})
   try {

@@ -18,7 +18,11 @@ export async function waitForLock({ lock, prefix }: PageJournals): Promise<void>
   await lock.takeWith(take).catch((cause: GossipError) => {
     if (cause.code !== 'ERR_LOCKED') throw storageError(cause)
     const problem = `the rooms ${shown(prefix)} are open in another tab, or already in this page; nothing was changed.`
-    throw new GossipError('ERR_LOCKED', `${problem} Close them there, or pass the option takeover.`, { cause })
+    // A worker cannot have that option.
+    const advice = 'document' in globalThis
+      ? 'Close them there, or pass the option takeover, which also handles hot reloads.'
+      : 'Close them there.'
+    throw new GossipError('ERR_LOCKED', `${problem} ${advice}`, { cause })
   })
   isCached = watchPageCache(lock.signal, () => lock.retakeWith(take))
 }
