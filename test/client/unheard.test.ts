@@ -55,6 +55,16 @@ warnsUnlessHeard('the server refuses writes with ever new codes', /refused with 
   assert.equal(count, 20)
 })
 
+warnsUnlessHeard('keep has no IndexedDB, as under jsdom', /keep cannot use IndexedDB.*event error/, async (ear) => {
+  const world = new World()
+  const server = world.server('hub')
+  const { client } = world.page({ keep: 'ann' })
+  ear.on(client, 'error')
+  client.counter('n').increment()
+  await world.run(1_000)
+  assert.equal(server.counter('n'), 1)
+})
+
 warnsUnlessHeard('the server has lost its memory', /lost track.*journal/, async (ear) => {
   const world = new World()
   const [server, page] = [world.server('hub', {}, false), world.page()]
