@@ -4,7 +4,8 @@
 import { createClient } from 'pull-gossip/client'
 import { choices, nameLengthMax, songLengthMax, textLengthMax } from './shared.js'
 
-const client = createClient({ keep: 'site' })
+// A hot reload would run this module again, and must not leave a second client connected.
+const client = globalThis.gossipClient ??= createClient({ keep: 'site' })
 const [status, problem, votes, songs, wish, here, chat, form] = 'status problem votes songs wish here chat say'.split(' ')
   .map((id) => document.getElementById(id))
 const { who, text } = form.elements

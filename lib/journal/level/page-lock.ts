@@ -2,6 +2,7 @@
  * The Web Lock that gives a journal to one page at a time.
  */
 import { GossipError } from '../../base/errors.js'
+import { hotReloadAdvice } from '../serial-queue.js'
 import { requestLock } from './web-locks.js'
 
 type Channel = { onmessage: (event: { data: number }) => void; postMessage(data: number): void; close(): void }
@@ -79,7 +80,7 @@ function lockedError(name: string): GossipError {
   return new GossipError(
     'ERR_LOCKED',
     ownLocks.has(name)
-      ? 'this page has already opened this journal; nothing was changed. Open it once, or close it first.'
+      ? `this page has already opened this journal; nothing was changed. Close it first. ${hotReloadAdvice}`
       : 'another tab has this journal; nothing was changed. Use that tab, or no journal.'
   )
 }
