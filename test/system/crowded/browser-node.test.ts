@@ -68,7 +68,7 @@ async function installed(): Promise<
     node.store.on('change', () => { document.querySelector('button').textContent = title.value })`
   const list = `import { useValue } from 'pull-gossip/react'
     import { createElement, render } from 'react'
-    ${parts.replace(/key: '.*?', /, '')}
+    ${parts.replace(/key: '.*?',\s/, '')}
     const [calls, tags] = [node.store.counter('calls'), node.store.use(set, 'tags')]
     const List = () => [calls, title, tags].map((handle) => JSON.stringify(useValue(handle))).join(' ')
     render(createElement(List), document.querySelector('button'))
