@@ -5,6 +5,7 @@ import test, { type Test } from 'tape'
 import { PubClock } from '../../lib/club/page/pub-clock.js'
 import { nodeSummaryOf } from '../../lib/club/page/status.js'
 import { GossipError } from '../../lib/base/errors.js'
+import { lostError } from '../journal/page-storage.js'
 
 const hourMs = 3_600_000
 
@@ -56,4 +57,16 @@ test("tells a member of each obstacle without the store's message", async (t) =>
   }
   t.equal(summaryOf(['disk']).status, 'full')
   for (const cause of [['disk'], ['skew'], ['signature'], undefined]) t.doesNotMatch(sentenceOf(summaryOf(cause)), /peers\(\)|\{/)
+})
+
+test('tells a member to reload when Safari has lost its storage, and to free space when the disk is full', async (t) => {
+  const words = new URL('../../example/friends/club/page/words.js', import.meta.url).href
+  const { sentenceOf, problemOf } = await import(words) as Record<'sentenceOf' | 'problemOf', (given: unknown) => string>
+  const inCommit = new DOMException('An internal error was encountered in the Indexed Database server', 'UnknownError')
+  const full = new DOMException('The quota has been exceeded.', 'QuotaExceededError')
+  for (const [cause, advice] of [[lostError, /Reload/], [inCommit, /Reload/], [full, /Free some space/]] as const) {
+    const error = new GossipError('ERR_DISK', 'the journal cannot be written.', { cause })
+    t.match(sentenceOf(nodeSummaryOf({ connected: false, synced: false, saved: false, error }, true)), advice)
+    t.match(problemOf(error), advice)
+  }
 })

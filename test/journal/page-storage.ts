@@ -27,10 +27,24 @@ function requestOf(result: unknown, blocker: Promise<void> | null = null): objec
   return request
 }
 
+/** WebKit's error after the end of its storage process. */
+export const lostError = new DOMException(
+  'Connection to Indexed Database server lost. Refresh the page to try again',
+  'UnknownError'
+)
+
+function lostRequest(): object {
+  const request = { error: lostError, onerror: (): void => {} }
+  queueMicrotask(() => request.onerror())
+  return request
+}
+
 /** The storage of one origin. */
 export class PageStorage {
   /** While this is set, each transaction aborts at its commit. */
   isFull = false
+  /** While this is set, no database opens, as in Safari after the end of its storage process. */
+  isLost = false
   /** A transaction that stores more characters aborts. */
   charsMax = Infinity
   /** The records that transactions have stored. */
@@ -53,7 +67,7 @@ export class PageStorage {
     defineGlobals(t, {
       IDBKeyRange: { bound },
       indexedDB: {
-        open: (name: string) => requestOf(this.#connect(name), this.blocker),
+        open: (name: string) => this.isLost ? lostRequest() : requestOf(this.#connect(name), this.blocker),
         deleteDatabase: (name: string) => requestOf(this.delete(name)),
         databases: async () => [...this.databases.keys()].map((name) => ({ name }))
       },
