@@ -12,6 +12,7 @@ import type { Connection } from '../../lib/transport/connection.js'
 import { pageAddress } from '../../lib/transport/browser-websocket.js'
 import { duplexOf, type WebSocketLike } from '../../lib/transport/websocket.js'
 import { checkWs, remedyOf } from '../../lib/transport/ws-package.js'
+import { defineGlobals } from '../journal/page-storage.js'
 import { host, inTime, served } from '../support/chromium.js'
 import { ask, deferred, Manual, readAll } from '../support/loopback.js'
 import { codeOf } from '../support/thrown.js'
@@ -54,6 +55,19 @@ test('parses addresses without URL.canParse, as in Safari 16', (t) => {
   Reflect.deleteProperty(URL, 'canParse')
   t.equal(pageAddress('wss://example.org/gossip'), 'wss://example.org/gossip')
   t.throws(() => pageAddress('ws://[::'), /ERR_OPTION.*like "wss:/)
+  t.end()
+})
+
+test('keeps the path and the query when URL has no setters and appends a slash, as in React Native', (t) => {
+  defineGlobals(t, {
+    URL: function(text: string) {
+      return Object.freeze({ href: `${text}/`, protocol: text.replace(/:.*/, ':'), hash: '' })
+    }
+  })
+  const given = ['https://example.org/gossip', 'ws://example.org?token=a', 'wss://example.org']
+  t.deepEqual(given.map(pageAddress), ['wss://example.org/gossip', 'ws://example.org?token=a', 'wss://example.org/'])
+  for (const bad of ['/gossip', 'tcp://example.org', 'wss://example.org/#top'])
+    t.throws(() => pageAddress(bad), /ERR_OPTION.*like "wss:/, bad)
   t.end()
 })
 
