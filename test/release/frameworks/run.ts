@@ -4,12 +4,17 @@
  *
  * `npm run frameworks -- nuxt` runs only the set-ups with that word. `TARBALL` names a packed package.
  */
+import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import test, { type Test } from 'tape'
+import type { Counter } from '../../../index.js'
 import { createNode, type GossipNode } from '../../../lib/entries/node.js'
+import { createRooms } from '../../../lib/entries/rooms.js'
+import { createKeys, signed } from '../../../lib/entries/signed.js'
+import { replicate } from '../../../lib/entries/stream.js'
 import { profileOf } from '../../support/browser.js'
-import { holds, host, inPage, pageOf } from '../../support/chromium.js'
+import { holds, host, inPage, pageOf, served } from '../../support/chromium.js'
 import { eventually } from '../../support/deadline.js'
 import { blockWith, freePort, Project } from './project.js'
 
@@ -264,32 +269,92 @@ setUp('Workers', async (t, project, port) => {
   t.match(ofRooms, /ERR_DISK.*no IndexedDB/, 'has no storage for rooms')
 })
 
-setUp('Metro', async (t, project) => {
-  const node = await nodeFor(t, project)
-  const configOf = (hasExports: boolean): string => `module.exports = {
-      maxWorkers: 1,
-      cacheStores: [],
-      resolver: { useWatchman: false, unstable_conditionNames: ['react-native'], unstable_enablePackageExports: ${hasExports} },
-      transformer: { babelTransformerPath: require.resolve('@react-native/metro-babel-transformer') }
-    }`
-  project.write({
-    'with.config.cjs': configOf(true),
-    'without.config.cjs': configOf(false),
-    'package.json': '{ "name": "app" }',
-    'index.js': `import { createClient } from 'pull-gossip/client'
-      const calls = createClient({ connect: 'ws://${host}:8080/gossip' }).counter('calls')
-      calls.subscribe(() => console.log('calls', calls.value))
-      calls.increment()`
+const metroConfigOf = (hasExports: boolean): string => `module.exports = {
+    maxWorkers: 1,
+    cacheStores: [],
+    resolver: { useWatchman: false, unstable_conditionNames: ['react-native'], unstable_enablePackageExports: ${hasExports} },
+    transformer: { babelTransformerPath: require.resolve('@react-native/metro-babel-transformer') }
+  }`
+
+/** The imports of each app, and code that sets `calls` to a counter that syncs with `connect`. */
+const nativeApps = {
+  'a client': ["import { createClient } from 'pull-gossip/client'", "const calls = createClient({ connect }).counter('calls')"],
+  'a store': [
+    `import { createStore, link } from 'pull-gossip'
+    import { createNode } from 'pull-gossip/browser'
+    import { records } from 'pull-gossip/records'`,
+    `const store = createStore({ host: 'phone' })
+    records(createStore({ host: 'own' }), 'row/').insert({ text: 'Soup' })
+    link(store, createNode({ connect }).store)
+    const calls = store.counter('calls')`
+  ],
+  'a signed store': [
+    `import { createNode } from 'pull-gossip/browser'
+    import { createKeys, signed } from 'pull-gossip/signed'`,
+    `const me = await signed({ keys: await createKeys(), follow: 'all' })
+    const calls = createNode({ signed: me, net: 'app', connect }).store.counter('calls')`
+  ],
+  rooms: [
+    `import { MemoryLevel } from 'memory-level'
+    import { createRooms, journalsInLevel } from 'pull-gossip/rooms'`,
+    `const rooms = await createRooms({ host: 'phone', journal: journalsInLevel(new MemoryLevel()) })
+    rooms.connect(connect)
+    const calls = (await rooms.open('lunch')).counter('calls')`
+  ]
+} as const
+
+/** Starts the server of such an app. Returns its counter and its port. */
+async function serverOfApp(t: Test, name: string, project: Project): Promise<[Counter, number]> {
+  if (name === 'rooms') {
+    const rooms = await createRooms({ host: 'web', journal: join(project.folder, 'rooms') })
+    t.teardown(() => rooms.close())
+    const port = await served(t, {}, (socket) => replicate(rooms, socket, { allow: true }))
+    return [(await rooms.open('lunch')).counter('calls'), port]
+  }
+  const identity = name === 'a signed store'
+    ? { signed: await signed({ keys: await createKeys(), follow: 'all' }), net: 'app' }
+    : { host: 'web' }
+  const node = createNode({ ...identity, listen: `ws://${host}:${project.gossipPort}/gossip` })
+  t.teardown(() => node.close())
+  return [node.store.counter('calls'), project.gossipPort]
+}
+
+for (const [name, [imports, code]] of Object.entries(nativeApps)) {
+  setUp(`Metro and Hermes with ${name}`, async (t, project) => {
+    const [calls, port] = await serverOfApp(t, name, project)
+    calls.increment(5)
+    project.write({
+      'metro.config.cjs': metroConfigOf(true),
+      'package.json': '{ "name": "app" }',
+      'index.js': `${imports}
+        async function main(connect) {
+          ${code}
+          calls.subscribe(() => console.log('calls', calls.value))
+          calls.increment()
+        }
+        main('ws://${host}:${port}/gossip')`
+    })
+    await project.run('metro build index.js --platform android --out app.js -c metro.config.cjs')
+    const hermesc = `node_modules/hermes-compiler/hermesc/${process.platform === 'darwin' ? 'osx' : 'linux64'}-bin/hermesc`
+    // hermesc replaces its output file, even if that is a device.
+    await project.run(`${hermesc} -w -O -emit-binary -out app.hbc app.js`)
+    t.ok(statSync(join(project.folder, 'app.hbc')).size > 0, 'compiles to bytecode')
+    const app = project.start('node app.js')
+    await eventually(() => !app.isRunning() || (app.output().includes('calls 6') && calls.value === 6))
+    t.match(app.output(), /calls 6/, 'the bundle syncs under Node')
   })
-  const bundle = (config: string): Promise<string> =>
-    project.run(`metro build index.js --platform android --out app.js -c ${config}`)
-  t.match(
-    await bundle('without.config.cjs').catch(String),
-    /Unable to resolve module pull-gossip\/client/,
-    'needs package exports'
-  )
-  await bundle('with.config.cjs')
-  const app = project.start('node app.js')
-  await eventually(() => !app.isRunning() || (app.output().includes('calls 6') && node.store.counter('calls').value === 6))
-  t.match(app.output(), /calls 6/, 'the bundle syncs under Node')
+}
+
+setUp('Metro without package exports, or with groups', async (t, project) => {
+  project.write({
+    'with.config.cjs': metroConfigOf(true),
+    'without.config.cjs': metroConfigOf(false),
+    'package.json': '{ "name": "app" }',
+    'client.js': "import 'pull-gossip/client'",
+    'groups.js': "import 'pull-gossip/groups'"
+  })
+  const failureOf = (file: string, config: string): Promise<string> =>
+    project.run(`metro build ${file} --platform android --out app.js -c ${config}`).catch(String)
+  t.match(await failureOf('client.js', 'without.config.cjs'), /Unable to resolve module pull-gossip\/client/)
+  t.match(await failureOf('groups.js', 'with.config.cjs'), /Unable to resolve module node:/)
 })
