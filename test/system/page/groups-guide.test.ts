@@ -1,43 +1,15 @@
 /**
  * Runs the app of docs/guide/private-groups.md in Chromium, and follows the advice that it shows.
  */
-import { once } from 'node:events'
-import { readFileSync } from 'node:fs'
-import type { AddressInfo } from 'node:net'
-import { join } from 'node:path'
-import { build } from 'esbuild'
 import type { Page } from 'playwright-core'
-import test, { type Test } from 'tape'
-import { WebSocketServer } from 'ws'
-import { replicate } from '../../../lib/entries/stream.js'
-import { createPub, type Pub } from '../../../lib/entries/pub.js'
+import test from 'tape'
+import { createPub } from '../../../lib/entries/pub.js'
 import { ignore } from '../../../lib/base/pull.js'
-import { host, root, served } from '../../support/chromium.js'
 import { eventually } from '../../support/deadline.js'
 import { scratchFolder } from '../../support/scratch.js'
-import { installed } from './example.js'
+import { serveGroupsGuide } from './guide-sites.js'
 import { opened, picture } from './opened.js'
 import { skip } from './rooms-site.js'
-
-/** Resolves with the address of the guide's page, which connects to this pub. */
-async function serveGuide(t: Test, pub: Pub): Promise<string> {
-  const sockets = new WebSocketServer({ host: '127.0.0.1', port: 0 }).on('connection', (socket) => replicate(pub, socket))
-  t.teardown(() => pub.close().finally(() => sockets.close()))
-  await once(sockets, 'listening')
-  const [, app = ''] = /^```jsx\r?\n(.*?)^```/ms.exec(readFileSync(join(root, 'docs/guide/private-groups.md'), 'utf8')) ?? []
-  const contents = `${app.replace(':4000', `:${(sockets.address() as AddressInfo).port}`)}
-    import { createRoot } from 'react-dom/client'
-    createRoot(document.querySelector('div')).render(<App />)`
-  const stdin = { contents, resolveDir: installed('groups'), loader: 'jsx' } as const
-  const { outputFiles } = await build({ stdin, format: 'esm', bundle: true, write: false, jsx: 'automatic' })
-  const html =
-    '<!doctype html><meta charset="utf-8"><link rel="icon" href="data:,"><div></div><script type="module" src="/page.js"></script>'
-  const pages = {
-    '/': { type: 'text/html', text: html },
-    '/page.js': { type: 'text/javascript', text: outputFiles[0]?.text ?? '' }
-  }
-  return `http://${host}:${await served(t, pages)}/`
-}
 
 const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name }).first().click()
 
@@ -57,7 +29,7 @@ async function savesList(page: Page, count: number): Promise<void> {
 test('renews a list that is filling, copies one that the operator has deleted, and logs out', { skip }, async (t) => {
   const pub = await createPub({ host: 'pub', journal: scratchFolder(), quota: { bytesMax: 30_000 } })
   pub.rooms.on('filling', ignore)
-  const page = await opened(t, await serveGuide(t, pub))
+  const page = await opened(t, await serveGroupsGuide(t, pub))
   const questions: string[] = []
   let isDestroying = true
   page.on('dialog', (dialog) => {

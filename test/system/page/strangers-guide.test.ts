@@ -1,47 +1,11 @@
 /**
  * Runs the app of docs/guide/social-app.md as it is printed, with the packed package, in a headless Chromium.
  */
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import type { BrowserContext, Page } from 'playwright-core'
 import test, { type Test } from 'tape'
-import { pageOf } from '../../docs/pages.js'
 import { profileOf } from '../../support/browser.js'
-import { bundle, holds, host, root, served, skip } from '../../support/chromium.js'
-import { linkFolder } from '../../support/link-folder.mjs'
-import { freePort } from '../../support/loopback.js'
-import { openToday } from '../../support/released.js'
-import { scratchFolder } from '../../support/scratch.js'
-
-const folder = scratchFolder()
-
-/** Serves the guide's page, and returns its address and a function that starts the guide's pub. */
-async function install(t: Test): Promise<{ url: string; startPub: () => () => Promise<unknown> }> {
-  const address = `${host}:${await freePort()}`
-  const [html = '', app = '', pub = ''] = pageOf('docs/guide/social-app.md').blocks.filter(({ heading }) => heading === 'A feed')
-    .map(({ text }) => text.replace('localhost:8080', address))
-  mkdirSync(join(folder, 'node_modules'))
-  linkFolder(openToday().path(''), join(folder, 'node_modules/pull-gossip'))
-  for (const name of ['ws', 'zod']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
-  writeFileSync(join(folder, 'app.js'), app)
-  writeFileSync(join(folder, 'pub.mjs'), pub)
-  const { code } = await bundle(join(folder, 'app.js'))
-  const port = await served(t, { '/': { type: 'text/html', text: html }, '/app.js': { type: 'text/javascript', text: code } })
-
-  function startPub(): () => Promise<unknown> {
-    const child = spawn(process.execPath, ['pub.mjs'], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] })
-    const ended = once(child, 'close')
-    const stop = (): Promise<unknown> => {
-      child.kill()
-      return ended
-    }
-    t.teardown(stop)
-    return stop
-  }
-  return { url: `http://${host}:${port}/`, startPub }
-}
+import { holds, skip } from '../../support/chromium.js'
+import { serveSocialGuide } from './guide-sites.js'
 
 async function openTab(t: Test, profile: BrowserContext, url: string): Promise<Page> {
   const page = await profile.newPage()
@@ -73,7 +37,7 @@ async function answer(page: Page, button: string, text: string): Promise<void> {
 }
 
 test('shows friends of friends, threads, likes and hashtags, and blocks, also offline in two tabs', { skip }, async (t) => {
-  const { url, startPub } = await install(t)
+  const { url, startPub } = await serveSocialGuide(t)
   const stopPub = startPub()
   const profile = await profileOf(t)
   const ann = await openTab(t, profile, url)
