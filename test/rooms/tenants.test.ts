@@ -7,6 +7,7 @@ import { WebSocket } from 'ws'
 import { replicate } from '../../lib/entries/stream.js'
 import { createClient } from '../../lib/entries/client.js'
 import { createSecret, openGroup, pubOptions } from '../../lib/entries/private.js'
+import { subprotocol } from '../../lib/protocol/wire/client-messages.js'
 import { until } from '../support/nodes.js'
 import { Site } from './tenants.js'
 
@@ -20,6 +21,17 @@ test('keeps tenants apart, and holds a room only while it has clients', async (t
   await Promise.all(clients.map((client) => client.settled().then(() => client.close())))
   await site.until({ clients: 0, held: 0, loaded: 0 })
   t.deepEqual([await site.count('a'), await site.count('b'), site.errors, site.refused], [2, 1, [], []])
+})
+
+test('counts the clients of all rooms together when it says that it has few connections', async (t) => {
+  const site = await Site.open(t)
+  let hello = ''
+  for (let i = 0; i < 17; i += 1) {
+    const socket = new WebSocket(site.url(`room-${i % 3}`), subprotocol)
+    t.teardown(() => socket.terminate())
+    hello = String(await once(socket, 'message'))
+  }
+  t.deepEqual([hello.includes('"visit"'), hello.includes('"few"')], [true, false])
 })
 
 for (const between of ['was put away', 'was reviewed', 'host has restarted']) {
