@@ -37,7 +37,9 @@ export const lineMutations: readonly LineMutation[] = [
     name: 'a client sends no sign of life during a long answer',
     patches: [replace('how a client sends requests', (real) =>
       function(requests) {
-        if (this.hello === null || JSON.stringify(requests) !== '[{}]') real.call(this, requests)
+        // A request for the time is a sign of life too.
+        const isSignOfLife = JSON.stringify(requests) === '[{}]' || requests[0]?.time !== undefined
+        if (this.hello === null || !isSignOfLife) real.call(this, requests)
       })],
     foundBy: [[situations.longList, client]]
   }
