@@ -42,6 +42,21 @@ export function passesUnderInserts(): number {
   }).passes
 }
 
+/** Overwrites overload a link, so that a pass takes ten seconds. Returns how late new values are on average. */
+export function lateMsBesideOverwrites(): number {
+  const network = new Network({ links: { bytesPerMs: 32, windowBytes: 16_000 } })
+  const [writer, reader] = [network.add('a').store, network.add('b').store]
+  network.link('a', 'b')
+  let lateMs = 0
+  for (let step = 0; step < 600; step += 1) {
+    for (let i = 0; i < 10; i += 1) writer.register(`cell ${(10 * step + i) % 300}`).write('x'.repeat(1_000))
+    writer.counter(`message ${step}`).increment()
+    network.run(100)
+    if (step >= 300) lateMs += 100 * (step - reader.names('message').length) / 300
+  }
+  return lateMs
+}
+
 /** A relay that has just begun a pass over twenty cells of an unknown kind. `write` lets another author write one. */
 function inPass() {
   const { world, reader, feed } = relay()
