@@ -43,7 +43,7 @@ async function firstSync(optionsOf: OptionsOf, wireOf: (i: number) => ConnectOpt
 }
 
 function changing(change: (json: string) => unknown): Through<unknown, unknown> {
-  return pull.map((frame: unknown) => change(JSON.stringify(frame))) as Through<unknown, unknown>
+  return pull.map<unknown, unknown>((frame) => change(JSON.stringify(frame)))
 }
 
 function withSortedKeys(json: string): unknown {
