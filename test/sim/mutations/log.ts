@@ -32,7 +32,9 @@ export const logMutations: readonly Mutation[] = [
     patches: [replace('how a range of seqs is added', (real) =>
       function(from, to, max) {
         const moved = real.call(this, from, to, Infinity)
-        this['dots'].splice(2 * max)
+        const lowest = this.ranges().slice(0, max)
+        this.reset(this.have)
+        for (const range of lowest) real.call(this, ...range, Infinity)
         return moved
       })]
   },
