@@ -3,7 +3,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { connect, createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
@@ -185,6 +185,22 @@ test('names the cause of each mistake, and keeps the secret key private', async 
   await kill(ann)
   writeFileSync('data/ann/secret', secret.slice(0, -1))
   fails(['app.mjs', 'ann'], /secret is damaged/)
+})
+
+test('starts with a secret file of the CLI, also when an editor has saved it', async (t) => {
+  const folder = await Folder.enter(t)
+  const identity = folder.run([program, 'identity', 'ann.secret']).stdout.trim()
+  const text = readFileSync('ann.secret', 'utf8')
+  const forms = {
+    plain: text,
+    windows: `\ufeff${text.replaceAll('\n', '\r\n')}`,
+    remarks: text.replace('{', '  # Ann\n{ # laptop')
+  }
+  for (const [name, form] of Object.entries(forms)) {
+    mkdirSync(`data/${name}`, { recursive: true })
+    writeFileSync(`data/${name}/secret`, form)
+    t.equal(await identityOf(folder.start('app.mjs', name)), identity, name)
+  }
 })
 
 test("works with the CLI's pub", async (t) => {
