@@ -25,7 +25,7 @@ export type HoldEvent =
   /** A full claim was made. */
   | 'claimed'
 
-/** An event that is not listed leaves the state as it is. docs/spec/protocol.md has the same table. */
+/** An event that is not listed leaves the state as it is. */
 export const transitions: Record<HoldState, Partial<Record<HoldEvent, HoldState>>> = {
   answering: { defer: 'deferring', claimed: 'holding' },
   deferring: { claimOwed: 'answering', released: 'answering', claimed: 'holding' },
