@@ -8,6 +8,7 @@ import { isObject } from '../../base/json.js'
 import { isCount } from '../../base/limits.js'
 import { AsyncQueue } from '../../base/async-queue.js'
 import { parseJson } from '../../base/parse-json.js'
+import { ignore } from '../../base/pull.js'
 import type { Vector } from '../../rooms/port/port.js'
 import type { GroupRow } from '../group-row.js'
 import type { GroupsContext } from '../context.js'
@@ -62,8 +63,18 @@ export class AckReceipts {
       const changes: Changes = new Map()
       for (const [room, receipt] of receipts) changes.set(keyOf(this.journal.slot, room), receipt)
       for (const key of this.outdated) changes.set(key, null)
-      if (changes.size > 0 && !this.journal.isClosed) await this.#store(changes)
+      if (changes.size === 0 || this.journal.isClosed) return
+      await this.#store(changes)
+      // The journal's new holder reports a storage that fails.
+      if (this.journal.isClosed) await this.#removeLate().catch(ignore)
     })
+  }
+
+  /** A tab that was frozen in a write may have stored its receipts after another tab's `erase`. */
+  async #removeLate(): Promise<void> {
+    await this.context.catalog.refresh()
+    const { outdated } = this
+    if (outdated.length > 0) await this.#store(new Map(outdated.map((key) => [key, null])))
   }
 
   async #store(changes: Changes): Promise<void> {
