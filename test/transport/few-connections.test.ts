@@ -41,6 +41,8 @@ class Site extends World {
   readonly failedAt: number[] = []
   readonly warnings: string[]
   hub!: Hub
+  /** Whether a dial of the stopped hub gets no answer, as behind a firewall. */
+  isMute = false
   isConnected = (): boolean => false
   override readonly random = (): number => 0.75
 
@@ -62,6 +64,7 @@ class Site extends World {
   readonly dial = async (): Promise<Connection> => {
     this.dials.push(this.clock.now())
     const end = this.hub.dial()
+    if (end === null && this.isMute) return new Promise(ignore)
     if (end === null) throw unreached(new Error('refused'))
     return connectionOf(end)
   }
@@ -223,6 +226,18 @@ for (const [sort, open] of Object.entries(sorts)) {
       t.deepEqual(few.failedAt.map((at, i) => Math.abs(at - (crowd.failedAt[i] ?? 0)) < 100), crowd.failedAt.map(() => true))
     })
   }
+}
+
+for (const sort of ['stayConnected', 'a full node'] as const) {
+  test(`${sort} counts its failures at the same times as in a crowd when its dials time out`, async (t) => {
+    const [few, crowd] = [await siteOf(t, sorts[sort]), await siteOf(t, sorts[sort], { others: 16 })]
+    for (const site of [few, crowd]) {
+      site.isMute = true
+      await site.outage(300_000)
+    }
+    t.ok(few.failedAt.length > 10)
+    t.deepEqual(few.failedAt.map((at, i) => Math.abs(at - (crowd.failedAt[i] ?? 0)) < 100), crowd.failedAt.map(() => true))
+  })
 }
 
 const unheard = {
