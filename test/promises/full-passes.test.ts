@@ -31,6 +31,7 @@ async function missingAtReady(sort: Sort, seed: number): Promise<string[]> {
       load.step()
       if (await world.isSettledIn(stepMs, ready)) break
     }
+    load.finish()
     missing.push(...(await world.wait(ready, 0)).map((name) => `seed ${seed}: ${label} lacks "${name}"`))
     wire.cut()
     await world.run(stepMs)

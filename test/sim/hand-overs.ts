@@ -59,12 +59,17 @@ export class HandOvers {
     for (const { way, name } of this.#values) way.take(this.#writer(0), name)
   }
 
-  /** Writes about 500 bytes. */
-  step(): void {
-    const { chance } = this
+  /** Ends the hand-over of the last step. Call it before a pause, or the old holder would see `take`, and remove that too. */
+  finish(): void {
     this.#steps += 1
     for (const { way, name, holder, takenAt } of this.#values)
       if (takenAt > 0 && takenAt === this.#steps - 1) way.leave?.(this.#writer(1 - holder), name)
+  }
+
+  /** Writes about 500 bytes. */
+  step(): void {
+    const { chance } = this
+    this.finish()
     const value = chance.pick(this.#values)
     if (this.#steps > value.takenAt + restSteps && chance.odds(0.3)) {
       value.holder = 1 - value.holder
