@@ -6,6 +6,7 @@ import { MemoryLevel } from 'memory-level'
 import test from 'tape'
 import { createStore } from '../../index.js'
 import { openLevel } from '../../lib/entries/level.js'
+import { createRooms, journalsInLevel } from '../../lib/entries/rooms.js'
 import { warningsIn } from '../support/warnings.js'
 
 test('advises a restart in the warning and at each write, and does not promise that writes resume', async (t) => {
@@ -24,4 +25,18 @@ test('advises a restart in the warning and at each write, and does not promise t
   }
   batch.mock.restore()
   await store.close()
+})
+
+test("has LevelDB's own error as the cause when a room cannot be renamed", async (t) => {
+  const [db, full] = [new MemoryLevel(), new Error('IO error: db/000005.ldb: No space left on device')]
+  const rooms = await createRooms({ host: 'shop', journal: journalsInLevel(db) })
+  const room = await rooms.open('orders')
+  room.counter('open').increment()
+  await room.close()
+  const batch = mock.method(db, 'batch', () => Promise.reject(full))
+  const error = await rooms.rename('orders', 'archive').then(() => null, (failure: Error) => failure)
+  t.equal(error?.cause, full)
+  t.match(String(error), /reopen the database/)
+  batch.mock.restore()
+  await rooms.close()
 })
