@@ -38,12 +38,16 @@ export const resumeMutations: readonly ResumeMutation[] = [
       })]
   },
   {
-    name: 'gaps are closed one at a time',
+    name: 'gaps are closed a few at a time, and the remaining ranges are copied each time',
     story: resumeStories['spends less on claims, and on closing the gaps, than on the writes when a peer has 100,000 ranges'],
     patches: [replace('how a prefix of seqs is raised', (real) =>
       function(have) {
         const before = this.have
-        if (have > before) { for (const [from] of this.ranges(have)) real.call(this, from) }
+        const steps = have > before ? this.ranges(have).filter((_, i) => i % 8 === 0) : []
+        for (const [from] of steps) {
+          real.call(this, from)
+          this.copy()
+        }
         return real.call(this, have) || this.have > before
       })]
   }
