@@ -85,7 +85,7 @@ test('opens a room of 0.5.0 that has no space to be packed, and drops a room whe
   const [origin, browser] = await Promise.all([originOf(t), browserOf(t, 'chromium')])
   const tab = await tabAt(browser, `${origin}/old`)
   await (await tab.createCDPSession()).send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 2_000_000 })
-  await tab.evaluate("start().then(() => rooms.open('small')).then(() => {})")
+  await tab.evaluate("start().then(() => rooms.open('small')).then(() => rooms.open('spare')).then(() => {})")
   await holds(tab, 'chat(10, 5000).then(() => navigator.storage.estimate()).then(({ usage }) => usage > 1.3e6)')
   const stored = await tab.evaluate('chat(0)')
   await tab.evaluate('rooms.close()')
@@ -99,12 +99,14 @@ test('opens a room of 0.5.0 that has no space to be packed, and drops a room whe
   }
   await holds(tab, "chat(20).then(() => false, (error) => error.code === 'ERR_DISK')")
   await tab.evaluate("rooms.drop('small').then(() => store.close().catch(() => {})).then(() => rooms.drop('chat'))")
-  t.deepEqual(await tab.evaluate('rooms.names()'), [])
-  // Chromium frees the space only after the site has had no database open for some seconds.
+  t.deepEqual(await tab.evaluate('rooms.names()'), ['spare'])
+  // Chromium frees the space only after the site has had no database open for some seconds. And its
+  // LevelDB does not compact what was still in its write buffer, up to 4 MB, until a later deletion.
   await until('there was space again', async () => {
     await tab.reload()
     await setTimeout(3_000)
-    return await tab.evaluate('start().then(() => chat(20)).then(() => true, () => false)') as boolean
+    const write = "start().then(() => rooms.drop('spare')).then(() => chat(20))"
+    return await tab.evaluate(`${write}.then(() => true, () => false)`) as boolean
   })
 })
 
