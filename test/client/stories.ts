@@ -303,6 +303,32 @@ export const stories = {
     return [seen, expected]
   },
 
+  'counts the writes of all its last listeners when Chromium sends only the first message of a page that is left': async () => {
+    const seen = []
+    for (const [state, hasKeep] of [['gone', false], ['gone', true], ['frozen', false], ['frozen', true]] as const) {
+      const { world, server, page } = await sceneOf({}, (one) => ({ hidden: false, ...hasKeep && { storage: one.storage() } }))
+      const x = page.client.counter('x')
+      page.sendsLeft = 1
+      await page.hide(state, () => x.increment(1), () => x.increment(10))
+      await world.run(500)
+      const before = server.counter('x')
+      page.sendsLeft = Infinity
+      if (state === 'frozen') page.show()
+      else world.page(page.options)
+      await world.run(2_000)
+      seen.push([before, server.counter('x')])
+    }
+    return [seen, Array(4).fill([11, 11])]
+  },
+
+  'goes on sending when a script dispatches pagehide, and the page stays': async () => {
+    const scene = await sceneOf({}, () => ({ hidden: false }))
+    scene.page.dispatch('pagehide')
+    scene.page.client.counter('x').increment()
+    await scene.world.run(500)
+    return [outcomeOf(scene), once]
+  },
+
   'counts the writes of a page once when keep cannot store them, and the page returns from the cache': async () => {
     const outcomes = []
     for (const trouble of [{ isForbidden: true }, { fails: 'put' }, { fails: 'always' }]) {

@@ -4,11 +4,16 @@
  * A page's own listeners of `pagehide` and `visibilitychange` may run after those of the client, and
  * may still write. So the client works on after `pagehide`. It must only stop before the page enters
  * the back/forward cache. Chromium says that by `freeze`, after all those listeners.
+ *
+ * Chromium drops the messages that still wait in its own queue when a page ends. On a busy machine,
+ * those are all but the first. So the writes of those listeners are collected, and sent together.
  */
 import { listen } from '../../base/wake-from-sleep.js'
 import type { Scope } from './globals.js'
 
 export interface LifeCycleEvents {
+  /** The page's last listeners are about to run, and `leave` follows them. */
+  collect(): void
   /** The page is being left. No timer or callback may run any more. */
   leave(): void
   /** The page enters the back/forward cache. */
@@ -23,22 +28,47 @@ export interface LifeCycleEvents {
  * `pagehide` where there is no `freeze`. An open socket is closed by those browsers themselves.
  */
 export function followLifeCycle(scope: Scope, holdsLocks: boolean, events: LifeCycleEvents): () => void {
+  const { document } = scope
+  const isChromium = document?.onfreeze !== undefined
   let isLeft = false
+  let stopWaiting = (): void => {}
   const stops = [
+    () => stopWaiting(),
     listen(scope, 'pagehide', ({ persisted }) => {
       isLeft = true
+      stopWaiting()
+      if (isChromium && document.hidden === false) {
+        events.collect()
+        stopWaiting = afterHiding(scope, () => events.leave())
+        return
+      }
       events.leave()
-      if (persisted && holdsLocks && scope.document?.onfreeze === undefined) events.suspend()
+      if (persisted && holdsLocks && !isChromium) events.suspend()
     }),
     // A tab in the background is frozen, too. It keeps its writes.
-    listen(scope.document, 'freeze', () => {
+    listen(document, 'freeze', () => {
       if (isLeft) events.suspend()
     }),
     listen(scope, 'pageshow', () => {
+      stopWaiting()
       if (isLeft) events.resume()
       isLeft = false
     }),
     listen(scope, 'offline', () => events.offline())
+  ]
+  return () => stops.forEach((stop) => stop())
+}
+
+/**
+ * Calls `run` after the page's own listeners of `visibilitychange`, and returns a function that
+ * cancels this. The event reaches the window last, unless a listener on the document stops it.
+ */
+function afterHiding(scope: Scope, run: () => void): () => void {
+  const stops = [
+    listen(scope, 'visibilitychange', run),
+    listen(scope.document, 'visibilitychange', ({ cancelBubble }) => {
+      if (cancelBubble) run()
+    })
   ]
   return () => stops.forEach((stop) => stop())
 }
