@@ -321,6 +321,13 @@ export const stories = {
     return [seen, Array(4).fill([11, 11])]
   },
 
+  'counts the write of a last listener when the next one reconnects': async () => {
+    const { world, server, page } = await sceneOf({}, () => ({ hidden: false }))
+    await page.hide('gone', () => page.client.counter('x').increment(), () => page.client.reconnect())
+    await world.run(500)
+    return [server.counter('x'), 1]
+  },
+
   'goes on sending when a script dispatches pagehide, and the page stays': async () => {
     const scene = await sceneOf({}, () => ({ hidden: false }))
     scene.page.dispatch('pagehide')

@@ -61,14 +61,9 @@ export function followLifeCycle(scope: Scope, holdsLocks: boolean, events: LifeC
 
 /**
  * Calls `run` after the page's own listeners of `visibilitychange`, and returns a function that
- * cancels this. The event reaches the window last, unless a listener on the document stops it.
+ * cancels this. If one of them stops that event, Chromium's prefixed copy of it still follows.
  */
 function afterHiding(scope: Scope, run: () => void): () => void {
-  const stops = [
-    listen(scope, 'visibilitychange', run),
-    listen(scope.document, 'visibilitychange', ({ cancelBubble }) => {
-      if (cancelBubble) run()
-    })
-  ]
+  const stops = ['visibilitychange', 'webkitvisibilitychange'].map((type) => listen(scope, type, run))
   return () => stops.forEach((stop) => stop())
 }

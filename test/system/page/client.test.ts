@@ -139,7 +139,7 @@ test('counts each vote once when the page is left, closed or crashes at any mome
   await reaches(port, votes += 11)
   await isExact(t, tab, port, votes, 'the writes of the last listeners')
   await reloadBy(`addEventListener('pagehide', () => votes.increment(1))
-    document.addEventListener('visibilitychange', (event) => { event.stopPropagation(); votes.increment(10) })
+    document.addEventListener('visibilitychange', (event) => { event.stopImmediatePropagation(); votes.increment(10) })
     location.reload()`)
   await reaches(port, votes += 11)
   await isExact(t, tab, port, votes, 'a last listener that stops the event')
