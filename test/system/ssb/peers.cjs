@@ -25,7 +25,18 @@ function app(plugin, config, port) {
   const connections = connectionsAt(port)
   const others = ['ssb-db2', 'ssb-db2/compat', 'ssb-friends', 'ssb-ebt', 'ssb-replication-scheduler', 'ssb-conn']
   const stack = require('secret-stack-6')({ caps, connections }).use([plugin, ...others.map((name) => require(name))])
-  return stack({ conn: { autostart: false }, timers: {}, db2: { flushDebounce: 20 }, ...config })
+  return dropLateMessages(stack({ conn: { autostart: false }, timers: {}, db2: { flushDebounce: 20 }, ...config }))
+}
+
+/** ssb-db2 closes its log while ssb-ebt still delivers messages. Appending one of them would throw from a timer. */
+function dropLateMessages(peer) {
+  const log = peer.db.getLog()
+  const { close } = log
+  log.close = (done) => {
+    log.append = () => {}
+    close(done)
+  }
+  return peer
 }
 
 function bare(plugins, { version = 8, ...config }, port) {
