@@ -211,7 +211,7 @@ test('applies a change in time that is linear in the cells of its element, not q
 test('reads a set of many authors in time that is linear in its cells, not quadratic', (t) => {
   const count = 400
   const { name, looks } = crowd(count, (i) => `=${i}`)
-  t.equal(new SetCache(kind, { isClosed: false }).of(name).size, count)
+  t.equal(new SetCache(kind, { isClosed: false, replica: { nameRules: { shown: (one) => one } } }).of(name).size, count)
   t.ok(looks() < 40 * count, `${looks()} looks for ${count} elements`)
   t.end()
 })
