@@ -1,10 +1,12 @@
 /**
  * Tests what a pub admits, retires and refuses, by a member's requests and the operator's calls.
  */
+import { inspect } from 'node:util'
 import test from 'tape'
 import { createToken, tokenIn } from '../../lib/admission/token.js'
 import { createSecret } from '../../lib/entries/private.js'
 import { eventually } from '../support/deadline.js'
+import { warningsIn } from '../support/warnings.js'
 import { admissionsInMemory } from './memory.js'
 import { newKeys, outcomeOf, Town } from './town.js'
 
@@ -130,6 +132,35 @@ story("leaves a listed ticket's room to the operator, until its new owner has mo
   await pub.reassign(b.room, 'bob')
   await eventually(() => ann.isForbidden(a))
   t.deepEqual((await pub.owners()).map(({ rooms, replacedRooms }) => [...rooms, ...replacedRooms]), [[], [b.room, a.room]])
+})
+
+for (const none of [undefined, null, false, 0, '', true, 'revoked', [], Promise.resolve()]) {
+  story(
+    `shuts out a connected member, and admits other groups, when tickets answers ${inspect(none).slice(0, 9)}`,
+    async (t, town) => {
+      const [[a, b], warnings] = [await newKeys(), warningsIn(t)]
+      const tickets = new Map([[a.room, a.ticket]])
+      const pub = await town.pub({ tickets: (room) => tickets.get(room) ?? none as undefined })
+      const ann = await town.owner(pub, 'ann')
+      const changed = new Promise((resolve) => pub.rooms.on('change', resolve))
+      ;(await ann.rooms.open(a.room)).counter('n').increment()
+      await changed
+      tickets.clear()
+      pub.rooms.review()
+      await eventually(() => ann.isForbidden(a))
+      await ann.admit(b.ticket)
+      t.deepEqual([await ann.stateOf(a), (await pub.owners())[0]?.rooms, town.errors], ['unlisted', [b.room], []])
+      t.equal(warnings.filter((text) => text.includes('tickets')).length, none ? 1 : 0)
+    }
+  )
+}
+
+story("asks tickets only for a group's room, whatever name a visitor wants", async (t, town) => {
+  const asked: string[] = []
+  const visitor = await town.member((await town.pub({ tickets: (room) => void asked.push(room) })).createStream())
+  await visitor.rooms.open('constructor')
+  await eventually(() => visitor.isForbidden({ room: 'constructor', ticket: '' }))
+  t.deepEqual(asked, [])
 })
 
 story('lets one of two moves win when they reach different servers at once', async (t, town) => {

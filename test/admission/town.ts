@@ -67,7 +67,10 @@ export class Town {
   }
 
   async rooms() {
-    const rooms = await createRooms({ ...this.#basics(`m${++this.#members}`), options: (room) => pubOptions(tickets.get(room)) })
+    const rooms = await createRooms({
+      ...this.#basics(`m${++this.#members}`),
+      options: (room) => (tickets.has(room) ? pubOptions(tickets.get(room)) : {})
+    })
     return rooms.on('forbidden', () => {}).on('stalled', () => {})
   }
 
