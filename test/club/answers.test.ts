@@ -2,14 +2,18 @@
  * Tests the streams that a club's routes answer with, and the `Response` that `login.fetch` returns.
  */
 import { spawnSync } from 'node:child_process'
+import { once } from 'node:events'
 import { createReadStream } from 'node:fs'
+import { createServer, get, type IncomingMessage, type RequestListener } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
+import { brotliCompressSync, gzipSync } from 'node:zlib'
 import test, { type Test } from 'tape'
-import { Login, startPub, type ClubPubOptions, type Refusal } from '../../lib/entries/club-server.js'
+import { Login, Refusal, startPub, type ClubPubOptions } from '../../lib/entries/club-server.js'
 import { createKeys } from '../../lib/entries/signed.js'
 import { eventually } from '../support/deadline.js'
 import { warningsOf } from '../support/process-warnings.js'
@@ -30,6 +34,13 @@ async function loginAt(t: Test, routes: ClubPubOptions['routes']): Promise<Login
   t.teardown(() => pub.close())
   const [origin = '', invitation = ''] = pub.invitationLink().split('/#invitation=')
   return new Login({ keys, identity: keys.id, net: 'club', origin, proofs: () => ({ invitation }) })
+}
+
+async function serviceAt(t: Test, listener: RequestListener): Promise<string> {
+  const server = createServer(listener).listen(0, '127.0.0.1')
+  t.teardown(() => server.close().closeAllConnections())
+  await once(server, 'listening')
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`
 }
 
 for (const sort of ['usual', 'careless']) {
@@ -166,4 +177,59 @@ test('frees the socket when an answer is dropped unread', slow, async (t) => {
       return isClosed
     })
   )
+})
+
+test('sends the encoding that its bytes have when a route returns the result of fetch', async (t) => {
+  const plain = Buffer.from('sunny')
+  const bodies: Record<string, Buffer> = {
+    gzip: gzipSync(plain),
+    'gzip, br': brotliCompressSync(gzipSync(plain)),
+    zstd: Buffer.concat([Buffer.from('28b52ffd2005290000', 'hex'), plain]),
+    compress: Buffer.from('fetch cannot decode this')
+  }
+  const service = await serviceAt(t, ({ url = '' }, response) => {
+    const encoding = decodeURIComponent(url.slice(1))
+    response.setHeader('content-encoding', encoding).end(bodies[encoding])
+  })
+  // As a Node that decodes zstd returns it.
+  const decoded = (): Response => Object.defineProperty(own(plain, 'zstd'), 'url', { value: service })
+  const own = (body: Buffer, encoding: string): Response =>
+    new Response(new Uint8Array(body), { headers: { 'content-encoding': encoding } })
+  const publicRoutes: ClubPubOptions['publicRoutes'] = {
+    'GET /fetched': ({ query }) => fetch(`${service}/${query.get('as')}`),
+    'GET /decoded': decoded,
+    'GET /own': () => own(gzipSync(plain), 'gzip')
+  }
+  const pub = await startPub({ net: 'club', port: 0, folder: scratchFolder(), publicRoutes })
+  t.teardown(() => pub.close())
+  for (const path of [...Object.keys(bodies).map((encoding) => `/fetched?as=${encoding}`), '/decoded', '/own']) {
+    const [answer] = await once(get(new URL(path, pub.invitationLink())), 'response') as [IncomingMessage]
+    t.deepEqual(Buffer.concat(await answer.toArray()), bodies[answer.headers['content-encoding'] ?? ''] ?? plain, path)
+  }
+  t.equal(await (await (await loginAt(t, publicRoutes)).fetch('/fetched?as=gzip')).text(), 'sunny', "a member's route")
+})
+
+test("rejects with a Refusal for a route's own 4xx, and calls a route that answers 401 only once", async (t) => {
+  let calls = 0
+  const login = await loginAt(t, {
+    'GET /a': ({ query }) => new Response(`No ${++calls}.`, { status: Number(query.get('status')) })
+  })
+  const outcomes: unknown[] = []
+  for (const status of [404, 401, 502]) {
+    const error: unknown = await login.fetch(`/a?status=${status}`).catch((error: unknown) => error)
+    outcomes.push(error instanceof Refusal ? [error.status, error.code, error.message] : 'no Refusal')
+  }
+  t.deepEqual([outcomes, calls], [[[404, 'other', 'No 1.'], 'no Refusal', 'no Refusal'], 3])
+})
+
+test('ends the wait for a login at an abort, and lets another call go on with that login', async (t) => {
+  const login = await loginAt(t, { 'GET /a': () => 'done' })
+  const controller = new AbortController()
+  const [aborted, other] = [login.fetch('/a', { signal: controller.signal }), login.json('/a')]
+  controller.abort(new Error('given up'))
+  t.deepEqual([await aborted.catch(({ message }: Error) => message), await other], ['given up', 'done'])
+
+  const [keys, origin] = [await createKeys(), await serviceAt(t, () => {})]
+  const silent = new Login({ keys, identity: keys.id, net: 'club', origin })
+  t.equal(await silent.fetch('/a', { signal: AbortSignal.timeout(1) }).catch(({ name }: Error) => name), 'TimeoutError')
 })

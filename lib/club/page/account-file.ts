@@ -1,6 +1,7 @@
 /**
  * Saves an account to a text file, reads such a file, and switches between accounts.
  */
+import { wrongOption } from '../../base/errors.js'
 import type { Identity, Keys } from '../../entries/signed.js'
 import { Refusal } from '../shared/refusal.js'
 import type { Account } from './account.js'
@@ -58,9 +59,15 @@ export async function otherAccounts(user: string): Promise<Map<Identity, Keys>> 
 export async function switchAccount(user: string, keys: Keys, confirm: ConfirmSwitch): Promise<boolean> {
   const [current, next] = [await identityOfKeys(await keptKeys(user, keys)), await identityOfKeys(keys)]
   if (current === next) return true
-  if (!new LocalStorageNotes(current).isUnused && !await confirm(next, current)) return false
+  if (!new LocalStorageNotes(current).isUnused && !isYes(await confirm(next, current))) return false
   await useKeys(user, keys)
   return true
+}
+
+/** A dialog may answer with a text such as "cancel", which must not count as a yes. */
+function isYes(answer: unknown): boolean {
+  if (answer && answer !== true) throw wrongOption('the answer of confirmSwitch', 'true or false', answer)
+  return answer === true
 }
 
 /** Like `switchAccount`, for the keys from a file or a link. Their owner has joined before, and is not asked again. */

@@ -111,6 +111,13 @@ test('users and their tabs share a list, change it while the server is down, and
   t.pass('a change can be taken back, and who may only read is told so')
 })
 
+test('keeps its server running when a visitor asks for odd paths', async (t) => {
+  const { at, start } = await opened(t)
+  await start()
+  for (const path of ['//', '//[', '/%', '/login?as=%0d%0a%ff', '/user'])
+    t.ok((await fetch(at + path, { redirect: 'manual' })).status < 400, path)
+})
+
 test('a user keeps sharing the list when the disk is full', { skip }, async (t) => {
   const { at, start } = await opened(t)
   await start()
