@@ -45,8 +45,8 @@ const mistakes: Record<string, [story: keyof typeof stories, plant: () => void]>
     "sends a closed tab's write before a logout",
     () => plant(GroupRemoval.prototype, (one) => one['collectAll'], async () => [])
   ],
-  'a strict logout believes an earlier answer': [
-    'refuses a strict logout when the pub has just died, and the connection still seems open',
+  'a logout believes an earlier answer': [
+    'refuses a logout when the pub has just died, and the connection still seems open',
     () => plant(PubLink.prototype, (one) => one['askAgain'], () => {})
   ],
   'a device ignores that its group has another owner': [

@@ -194,6 +194,16 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
   await lists(ann, milk, markup, offline, unsent, news)
   await press(ann, 'Chess club')
   await lists(ann, 'a clock')
+  await says(ann, 'In sync')
+
+  await second.stop('SIGTERM')
+  await says(ann, 'Offline')
+  await press(ann, 'Log out')
+  await ann.getByRole('dialog').getByRole('button', { name: 'Log out' }).click()
+  await says(ann, 'The server does not answer')
+  t.ok(await pictures(ann, 'groups-offline-logout'), 'also with the question of an offline logout')
+  await press(ann, 'Destroy')
+  await says(ann, 'Welcome')
 
   disks.push(diskOf(second.folder))
   const hidden = [...Object.values(texts), 'Ann Smith', 'message/0', '~transient', secretOf(link), secretOf(newLink)]

@@ -201,3 +201,14 @@ test('refuses a copy that would lose or overwrite data', { skip }, async (t) => 
   renameSync(join(target, 'journal'), join(target, 'unfinished-copy', 'journal'))
   t.equal(await copyFromPostgres(storage, target, { host: 'pub' }), 2, 'a copy that was killed at its last step')
 })
+
+test('copies in and out when the folders begin with ~/', { skip }, async (t) => {
+  const [{ HOME }, storage] = [process.env, await newStorage()]
+  process.env['HOME'] = scratchFolder()
+  t.teardown(() => Object.assign(process.env, { HOME }))
+  const first = await start(today, 'pub', '~/first')
+  await countOwn(first)
+  await first.close()
+  t.deepEqual([await copyToPostgres('~/first', storage), await copyFromPostgres(storage, '~/second')], [1, 1])
+  t.deepEqual(readdirSync(process.env['HOME']).sort(), ['first', 'second'])
+})

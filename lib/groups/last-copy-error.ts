@@ -12,7 +12,7 @@ const sentences = {
   unsent: 'A group has changes that the server has not confirmed. Wait until the group is saved.',
   full: 'A group is full, so the server lacks its latest changes. Its owner can renew it.',
   unknown: 'The server does not have a group. Its owner can bring it back, or you can copy it.',
-  offline: 'The server does not answer, and may have lost its data. Try again when you are online.',
+  offline: 'The server does not answer, so nobody can check that it still has your data. Try again when you are online.',
   moved: 'A group has moved without this device. Follow its new link, or copy it.',
   renewed: 'A group was renewed, and the server no longer has the old one. Check that the new one has all that you need.',
   ended: 'A group was ended, and the server has deleted it. Copy it to keep its data.',
