@@ -1,6 +1,8 @@
 /**
  * Measures work without a clock, so that a test of growth gives the same result on every machine.
  */
+import { Cells } from '../../lib/protocol/log/cells.js'
+import { RankEntries } from '../../lib/protocol/log/rank-index.js'
 
 type Counted = [owner: object, method: PropertyKey, stepsOf: (self: unknown) => number]
 
@@ -23,6 +25,20 @@ export function workOf(run: () => void): number {
 export function listWorkOf(run: () => void): number {
   const moves = ['splice', 'slice', 'shift', 'unshift'].map((method): Counted => [Array.prototype, method, length])
   return count(run, [...moves, [Array.prototype, 'push', one], [Math, 'min', one], [Math, 'max', one]])
+}
+
+/** Counts the steps of all iterators, the items that arrays pass to callbacks, lookups, and visits of the log's rows, in `run`. */
+export function visitsOf(run: () => void): number {
+  const iterators = [[], new Map(), new Set()].map((all): Counted => [Object.getPrototypeOf(all.keys()) as object, 'next', one])
+  const scans = ['filter', 'map', 'flatMap', 'forEach', 'reduce', 'findIndex', 'some', 'every', 'indexOf', 'includes', 'sort']
+  return count(run, [
+    ...iterators,
+    ...scans.map((method): Counted => [Array.prototype, method, length]),
+    [Map.prototype, 'get', one],
+    [Set.prototype, 'has', one],
+    [Cells.prototype, 'at', one],
+    [RankEntries.prototype, 'rankAt', one]
+  ])
 }
 
 function count(run: () => void, counted: readonly Counted[]): number {
