@@ -14,6 +14,7 @@ import { duplexOf } from '../../lib/transport/socket.js'
 import { ask, closed, connected, deferred, freePort, Manual, pair, readAll, soon } from '../support/loopback.js'
 import { slow } from '../support/slow.js'
 import { codeOf } from '../support/thrown.js'
+import { warningsIn } from '../support/warnings.js'
 
 test('carries bytes both ways, and closes both ends', async (t) => {
   const { peer, socket, ours } = await connected(t)
@@ -25,6 +26,21 @@ test('carries bytes both ways, and closes both ends', async (t) => {
   t.deepEqual(await readAll(ours.source), { end: true, bytes: 13, text: 'from the peer' })
   t.equal(Buffer.concat(await soon(peer.toArray()) as Buffer[]).toString(), 'to the peer')
   await closed(socket)
+})
+
+test("ends only the connection when a reader overflows the stack, and passes on a reader's other exceptions", (t) => {
+  const warnings = warningsIn(t)
+  const readWith = (reader: () => unknown): PassThrough => {
+    const socket = new PassThrough()
+    socket.write('bytes')
+    duplexOf(socket).source(null, reader)
+    return socket
+  }
+  const overflow = (): number => 1 + overflow()
+  t.ok(readWith(overflow).destroyed)
+  t.match(warnings.join(), /a connection was closed: RangeError/)
+  t.throws(() => readWith(() => new Array(-1)), /Invalid array length/)
+  t.end()
 })
 
 test('sends every message of a source that answers a read again while the socket is full, as pull-ws does', async (t) => {

@@ -29,7 +29,7 @@ const skip = lack(
 const { pipeThrough } = await import(new URL('stacks.mjs', folder).href) as typeof Stacks
 
 const seed = Number(process.env['SEED'] ?? 1)
-const codecs = ['cbor-x', '@msgpack/msgpack', 'bipf', 'pull-ndjson', 'pull-json-doubleline', 'doubleline']
+const codecs = ['cbor-x', 'msgpackr', '@msgpack/msgpack', 'bipf', 'pull-ndjson', 'pull-json-doubleline', 'doubleline']
 
 // Decoders treat long strings in another way than short ones.
 const long = 'x'.repeat(210)

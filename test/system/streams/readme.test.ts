@@ -1,9 +1,10 @@
 /**
  * Runs the README's programs through what its text promises beyond a first run: a peer that is
- * down, a reload, and another codec. manual.test.ts has the page's first run.
+ * down, a reload, another codec, and bad bytes. manual.test.ts has the page's first run.
  */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
-import { createServer } from 'node:net'
+import { createRequire } from 'node:module'
+import { connect, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { build } from 'esbuild'
 import test, { type Test } from 'tape'
@@ -12,8 +13,10 @@ import { profileOf } from '../../support/browser.js'
 import { countWrites, holds, host, inPage, served, skip, writesEnd } from '../../support/chromium.js'
 import { lack } from '../../support/lack.js'
 import { freePort } from '../../support/loopback.js'
+import { Dice } from '../../support/mutate.js'
 import { Process } from '../../support/processes.js'
 import { scratchFolder } from '../../support/scratch.js'
+import { seed } from '../../support/seed.js'
 
 // By its address, because this file also runs compiled, from another folder.
 const { install, pack } = await import(
@@ -25,7 +28,7 @@ const project = join(folder, 'project')
 const installed = install(process.env['TARBALL'] ?? pack(folder), project)
 cpSync(join(installed, 'pull-net'), join(project, 'node_modules/pull-net'), { recursive: true })
 
-const missing = ['pull-stream', 'ws', 'cbor-x', '@msgpack/msgpack', 'pull-length-prefixed'].filter((name) => !lend(name))
+const missing = ['pull-stream', 'ws', 'cbor-x', 'msgpackr', 'pull-length-prefixed'].filter((name) => !lend(name))
 
 /** Lets the project import a package of this repository. Returns false if it is not installed. */
 function lend(name: string): boolean {
@@ -86,7 +89,7 @@ const withCodecs = {
   skip: lack(missing.length === 0 ? null : `${missing.join(', ')} not installed: npm ci in test/system/streams`)
 }
 
-for (const codec of ['pull-gossip/codec', 'cbor-x', '@msgpack/msgpack']) {
+for (const codec of ['pull-gossip/codec', 'cbor-x', 'msgpackr']) {
   const isOwn = codec === 'pull-gossip/codec'
   test(
     `the README's peers catch up when the middle one is killed and restarted, with ${codec}`,
@@ -110,6 +113,61 @@ for (const codec of ['pull-gossip/codec', 'cbor-x', '@msgpack/msgpack']) {
       const restarted = start(t, place, ...words[1])
       await allPrint(3, first, restarted, last)
       t.doesNotMatch(first.text + restarted.text + last.text, /calls: [4-9]/, 'no call is counted twice')
+    }
+  )
+}
+
+function hex(text: string, times = 1): Buffer {
+  return Buffer.from(text.repeat(times), 'hex')
+}
+
+function withLength(bytes: Buffer): Buffer {
+  const varint = (n: number): number[] => (n < 128 ? [n] : [128 + n % 128, ...varint(n >> 7)])
+  return Buffer.concat([Buffer.from(varint(bytes.length)), bytes])
+}
+
+/** What strangers send, each over a connection of its own. */
+function badBytes(encode: (frame: unknown) => Buffer): Buffer[] {
+  const dice = new Dice(seed)
+  const hello = (h: string): Buffer => Buffer.from(encode({ v: 1, h, i: '1', x: '-' }))
+  const lengths = [hex('ff', 60_000), hex('80', 60_000), hex('00', 5_000), hex('ffffff7f'), hex('7f01')]
+  const noNumber = Buffer.concat([hex('80', 200), hex('00'), hello('nan')])
+  // In CBOR and in MessagePack: no value, arrays that announce far more items than follow, and deep nesting.
+  const frames = [
+    hex('c1'),
+    hex('9f'),
+    hex('9a06000000'),
+    hex('dd01f00000', 40),
+    ...['99ffff', 'dcffff', '81', '91'].map((head) => hex(head, 20_000))
+  ]
+  const damaged = Array.from({ length: 100 }, (_, i) => {
+    const change = { s: [1, `s${i}~1`], k: 'register', q: [1], n: ['other'], c: [[1, { text: 'é', list: [1.5, null] }]] }
+    const bytes = Buffer.concat(
+      [hello(`s${i}`), ...[{ a: {} }, change].map((frame) => Buffer.from(encode(frame)))].map(withLength)
+    )
+    for (let left = 1 + dice.below(3); left > 0; left -= 1) bytes[dice.below(bytes.length)] = dice.below(256)
+    return bytes
+  })
+  return [...lengths, noNumber, Buffer.from('GET / HTTP/1.1\r\n\r\n'), ...frames.map(withLength), ...damaged]
+}
+
+for (const [codec, sockets] of [['cbor-x', 'pull-net'], ['msgpackr', 'pull-gossip/tcp']] as const) {
+  test(
+    `the README's peer syncs on when strangers send bad bytes, with ${codec} and ${sockets} (SEED=${seed})`,
+    withCodecs,
+    async (t) => {
+      const place = await save([overTcp, 'With another codec'], ['cbor-x', codec], ["'pull-net'", `'${sockets}'`])
+      const { encode } = createRequire(join(place, 'pipe.mjs'))(codec) as { encode: (frame: unknown) => Buffer }
+      const [first, second] = await chain()
+      const server = start(t, place, '--max-old-space-size=200', ...first)
+      await server.says(/Enter/)
+      for (const bytes of badBytes(encode))
+        await new Promise((closed) =>
+          connect(Number(first[1]), host).on('error', () => {}).on('close', closed).resume().end(bytes)
+        )
+      server.type('\n')
+      await allPrint(1, server, start(t, place, ...second))
+      t.equal(server.result, null)
     }
   )
 }

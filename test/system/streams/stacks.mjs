@@ -13,6 +13,7 @@ const networks = new URL('../../../example/networks/', import.meta.url)
 
 const binary = {
   'cbor-x': ({ encode, decode }) => [encode, decode],
+  msgpackr: ({ encode, decode }) => [encode, decode],
   '@msgpack/msgpack': ({ encode, decode }) => [(frame) => Buffer.from(encode(frame)), decode],
   bipf: ({ allocAndEncode, decode }) => [allocAndEncode, (bytes) => decode(bytes, 0)]
 }
