@@ -274,7 +274,7 @@ export class Membership implements MemberDoubts {
 
   /** Treats a removed member like a peer that closed with `leave`. */
   #stopExpecting(host: string): void {
-    const { core, coherence: { named } } = this
+    const { core, coherence } = this
     const status = this.list.statusOf(host)
     // A member that was only forgotten has no status, and stays expected.
     if (status?.state !== 'left') return
@@ -283,9 +283,7 @@ export class Membership implements MemberDoubts {
     if (sessions.some(({ heartbeat }) => !heartbeat.silent)) return
     for (const session of sessions) session.close('timeout')
     this.node?.onRemoved(host, status.uris)
-    const isNamed = named.delete(host)
-    core.forgetPeer(host)
-    if (isNamed) named.add(host)
+    if (coherence.forget(host)) core.reviewPeers(host)
   }
 }
 
