@@ -2,8 +2,11 @@
  * Tests that a store closes exactly once, whatever its peers and listeners do.
  */
 import test from 'tape'
-import { createStore, link } from '../../../index.js'
-import { Clock, doneIn } from '../../support/clock.js'
+import { createBus, createFlood, createGossip, createStore, link } from '../../../index.js'
+import type { Core } from '../../../lib/host/core/core.js'
+import { Chance } from '../../../lib/sim/chance.js'
+import { Shelf } from '../../../lib/sim/journal.js'
+import { Clock, doneIn, runPromises } from '../../support/clock.js'
 import { codeOf, FakePeer, join, storeAt, storesAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'
 
@@ -77,6 +80,49 @@ test('refuses a listener that connects or writes during close', async (t) => {
   const done = await doneIn(clock, 5_000, a.close())
   t.deepEqual(told, ['ERR_CLOSED', 'ERR_CLOSED'])
   t.ok(done, 'and the close is not held up')
+})
+
+test('ends the stream of a late visitor while it closes, and throws afterwards', async (t) => {
+  for (const options of [{}, { id: 'ann' }, { host: 'ann', expected: false }]) {
+    const clock = new Clock()
+    const [store, ends] = [storeAt(clock, 'α'), [] as string[]]
+    new FakePeer(store.createStream(), { deaf: true }).hello()
+    const closing = store.close()
+    const visitor = new FakePeer(store.createStream({ ...options, onEnd: (error) => ends.push(codeOf(error)) }))
+    t.deepEqual([codeOf(visitor.ended), codeOf(visitor.aborted), ends], ['ERR_CLOSED', 'ERR_CLOSED', []])
+    t.ok(await doneIn(clock, 1_000, closing))
+    t.deepEqual(ends, ['ERR_CLOSED'], 'onEnd comes when a redial would throw')
+    refuses(t, () => store.createStream(options), 'ERR_CLOSED', 'a new stream')
+  }
+})
+
+test('waits for the journal when a store, flood or bus closes before its shared core', async (t) => {
+  const closes: ((gossip: Core) => Promise<void>)[] = [
+    (gossip) => {
+      const store = createStore({ gossip })
+      store.counter('calls').increment()
+      return store.close()
+    },
+    (gossip) => {
+      const flood = createFlood({ gossip })
+      flood.append('hello')
+      return flood.close()
+    },
+    (gossip) => {
+      const bus = createBus({ gossip })
+      bus.emit('tick')
+      return bus.end()
+    }
+  ]
+  for (const writeAndClose of closes) {
+    const [clock, shelf] = [new Clock(), new Shelf(new Chance(1), { durable: 'sync' })]
+    const start = (): Core => createGossip({ host: 'α', time: clock, now: clock.date, journal: shelf.open(clock) })
+    let isClosed = false
+    void writeAndClose(start()).then(() => (isClosed = true))
+    for (let ms = 0; ms < 1_000 && !await runPromises().then(() => isClosed); ms += 1) clock.run(1)
+    shelf.crash()
+    t.deepEqual([isClosed, start().statistics().cells], [true, 1])
+  }
 })
 
 test('stops expecting a peer that leaves', async (t) => {
