@@ -25,6 +25,12 @@ const quickReconnect: Step[] = [
 const failedWait: Step[] = [{ type: 'ready', at: 'ann' }, { type: 'cut', ...route, notice: 'both', thenMs: 1_000 }]
 
 export const stories = {
+  'a job closes while a slow line carries its only copy': story(
+    'stores',
+    { type: 'dial', ...route, isSlow: true, thenMs: 1_000 },
+    ...Array.from({ length: 10 }, (): Step => ({ type: 'write', at: 'ann', what: 'bulk' })),
+    { type: 'restart', at: 'ann', how: 'close' }
+  ),
   'several rooms wait after a quick reconnect': story('piped-rooms', ...quickReconnect, { type: 'ready', at: 'ann' }),
   'the new stream of several rooms fails before its greeting': story('piped-rooms', ...quickReconnect, ...failedWait),
   'the new stream of several rooms fails just after its greeting': story(
