@@ -43,6 +43,8 @@ async function transfer({ from, to, host, seconds, counting, network }: Task): P
   if (!heard.some(({ connected }) => connected)) throw new Error('no old host could be reached; nothing was written')
   const store = createStore({ host, net: network })
   store.on('refused', ({ code, count, by }) => console.error(`${count} changes were refused by ${by}: ${code}`))
+  // `settled` below reports a write that has not arrived, and `close` must not replace its error.
+  store.on('undelivered', () => {})
   try {
     await join(store, to)
     const summary = new Transfer(store, counting, Date.now()).write(merged)
