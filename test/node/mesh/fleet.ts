@@ -11,6 +11,7 @@ import { VirtualClock } from '../../../lib/sim/clock.js'
 import { Pipe } from '../../../lib/sim/pipe.js'
 import type { Time } from '../../../lib/base/time.js'
 import { broken, unreached } from '../../../lib/transport/connection.js'
+import { withLossReported } from '../../support/warnings.js'
 
 /**
  * The options of a node, its machine's number, and how far its clock is ahead. `create` can be the
@@ -141,7 +142,7 @@ export class Fleet {
   /** Closes a node, and waits until it has. */
   async close(name: string, leave = false): Promise<void> {
     const host = this.host(name)
-    void host.node.close({ leave }).then(() => {
+    void withLossReported(host.node.close({ leave })).then(() => {
       host.state = 'stopped'
     })
     await this.until(
@@ -149,7 +150,7 @@ export class Fleet {
         this.#hasPromises = true
         return host.state === 'stopped'
       },
-      3_000,
+      62_000,
       10
     )
   }

@@ -172,6 +172,40 @@ for (const [codec, sockets] of [['cbor-x', 'pull-net'], ['msgpackr', 'pull-gossi
   )
 }
 
+/** A job and a server, which know only from pull-net's sockets who has dialled. */
+const endings = `
+import { connect, createServer } from 'pull-net'
+import { createStore } from 'pull-gossip'
+import { pipe } from './pipe.mjs'
+
+const [store, other] = [createStore({ host: process.argv[2] }), createStore({ host: 'other' })]
+const accept = {
+  job: (tcp) => tcp.source(null, () => tcp.destroy()),
+  server: (tcp) => pipe(tcp, store.on('sync', () => other.close()).createStream({ id: 'ann', onEnd }))
+}
+const server = createServer(accept[store.host]).listen(0, '127.0.0.1')
+pipe(connect(server.address().port, '127.0.0.1'), store.host === 'job' ? store.createStream({ onEnd }) : other.createStream())
+
+function onEnd() {
+  server.close()
+  store.counter('calls').increment()
+}`
+
+for (const codec of ['pull-gossip/codec', 'cbor-x']) {
+  const isOwn = codec === 'pull-gossip/codec'
+  test(
+    `exits with 1 as a job, but not as a server, when the peer has hung up, with ${codec}`,
+    isOwn ? {} : withCodecs,
+    async (t) => {
+      const place = await save(isOwn ? [overTcp] : [overTcp, 'With another codec'])
+      writeFileSync(join(place, 'endings.mjs'), endings)
+      const [job, server] = [start(t, place, 'endings.mjs', 'job'), start(t, place, 'endings.mjs', 'server')]
+      t.deepEqual([(await job.end()).code, /ERR_UNSENT/.test(job.text)], [1, true], job.text)
+      t.deepEqual([(await server.end()).code, server.text], [0, ''])
+    }
+  )
+}
+
 test("the README's peer fails, and asks for no input, when its port is taken", async (t) => {
   const [place, [words]] = [await save([overTcp]), await chain()]
   await start(t, place, ...words).says(/Enter/)

@@ -60,7 +60,9 @@ process.on('SIGUSR2', () => {
     console.log(name + ' wrote ' + own)
   }
 })
-process.once('SIGINT', () => clients.forEach(({ host }) => (host.close ?? host.end).call(host)))
+process.once('SIGINT', () => {
+  for (const { name, host } of clients) (host.close ?? host.end).call(host).catch(({ code }) => console.log(name + ' gets ' + code))
+})
 console.log('started')`
 }
 
@@ -136,7 +138,7 @@ test('loses no write and exits, with a server that is absent, killed, frozen and
   await allSay(clients, 'dials')
   clients.signal('SIGINT')
   t.equal((await clients.end()).code, 0)
-  t.equal(clients.text.match(/Warning: .*may be lost/g)?.length, count, 'each reports its lost write')
+  t.equal(clients.text.match(/ gets ERR_UNSENT$/gm)?.length, count, 'each reports its lost write')
 })
 
 /** Its server says goodbye, and withholds the end of its socket. Only the client's socket keeps the process alive. */
