@@ -17,7 +17,7 @@ import type { Report } from './events.js'
 import { emptyDigest, HostClock, loadStore, type LoadedStore, type StartState } from './loaded-store.js'
 import { PerRoomQueues } from './loads/per-room-queues.js'
 import type { RoomOptions, RoomsOptions } from './options.js'
-import { damagedError } from './storage/index-check.js'
+import { damagedError, refusedRoomError } from './storage/index-check.js'
 import type { RoomIndex } from './storage/room-index.js'
 import type { Sharing } from './storage/shared-storage.js'
 
@@ -134,9 +134,23 @@ export class Loader {
   }
 
   async #loadStore(name: string, options: RoomOptions): Promise<LoadedStore> {
+    const wasClosed = this.index.get(name)?.size !== undefined
     const journal = await this.#openUnlessGivenUp(name)
     const all = { ...coreOptionsOf(this.given, name, options), journal, restored: this.isRestored(name) }
-    const store = await loadStore(this.createCore, all, { startState: this.#startStates.get(name), clock: this.#clock })
+    let refusal: Error | null = null
+    // No crash damages a closed journal. A room also counts as restored if its file has changed, so
+    // only the user's option accepts damage.
+    const checkRead = (): void => {
+      const { damage } = journal
+      if (damage == null || !(damage.isCorrupt || wasClosed) || this.given.restored === true) return
+      refusal = refusedRoomError(name, damage)
+      throw refusal
+    }
+    const before = { startState: this.#startStates.get(name), clock: this.#clock, checkRead }
+    const store = await loadStore(this.createCore, all, before).catch(async (error: unknown) => {
+      if (error === refusal) await this.index.refuseRoom(name).catch(ignore)
+      throw error
+    })
     if (journal.damaged) this.report('error', damagedError(name), name)
     return store
   }

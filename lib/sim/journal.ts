@@ -79,6 +79,11 @@ export class Shelf {
         // A part of an earlier failed batch may exist too. This batch starts with all its entries.
         if (this.generation === generation) this.tail = entries
       },
+      syncNow: (done) => {
+        if (this.generation !== generation) return
+        this.synced = new Map(this.kept)
+        done(null)
+      },
       rewrite: (done) => later(() => this.rewrite(journal.source, done)),
       close: (done) => later(() => {
         closed = true

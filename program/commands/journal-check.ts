@@ -21,7 +21,9 @@ function rows(found: Checked): string[][] {
     none: '',
     whole: 'whole',
     torn: `torn in its last record, which is normal after a crash: the next write removes ${bytes(all - wholeBytes)}`,
-    damaged: `damaged at byte ${figure(wholeBytes)}: the data before it is kept`
+    damaged: `damaged at byte ${
+      figure(wholeBytes)
+    }: the data before it is kept. If the host refuses to start, use --restored once`
   }
   const cells = [...kinds].sort(([a], [b]) => a < b ? -1 : 1).map(([kind, count]) => `${figure(count)} ${plain(kind)}`).join(', ')
   const closing = closed ? ', and closed' : ', and not closed'

@@ -52,7 +52,7 @@ export async function exportJournal(folder: string, flags: ExportFlags): Promise
     terminal.clear()
     await store.close()
   }
-  if (journal.damaged) {
+  if (state === 'damaged') {
     throw new Failure(`the journal in ${folder} is damaged at byte ${wholeBytes}: only the data before it was exported.`)
   }
 }

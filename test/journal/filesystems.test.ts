@@ -11,6 +11,7 @@ import { isSameFile } from '../../lib/journal/file/copy-detection.js'
 import { all, close, rejected, write } from './places.js'
 import { scratchFolder } from '../support/scratch.js'
 import { notOnWindows } from '../support/platform.js'
+import { namesIn } from './journal-files.js'
 
 const root = scratchFolder()
 
@@ -65,7 +66,7 @@ test('works and keeps its lock when the file system has no hard links and no fol
     await write(damaged, [['c', '1']])
     await close(damaged)
     t.ok(fs.readFileSync(join(path, 'journal.damaged')).equals(bytes), `${link}, ${sync}: a damaged file is kept`)
-    t.deepEqual(fs.readdirSync(path).sort(), ['journal', 'journal.damaged'])
+    t.deepEqual(namesIn(path), ['journal', 'journal.damaged', 'journal.synced'])
   }
   Object.assign(answer, { link: null, sync: null })
 })

@@ -1,7 +1,7 @@
 /**
  * Provides temporary folders and sample files for the tests of file journals.
  */
-import { mkdtempSync } from 'node:fs'
+import { mkdtempSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import fc from 'fast-check'
 import type { Entry, Journal } from '../../lib/protocol/persistence/journal.js'
@@ -14,6 +14,11 @@ export const root = scratchFolder()
 
 export function folder(): string {
   return mkdtempSync(join(root, 'folder-'))
+}
+
+/** Lists a journal's folder. The note of the synced length has no fixed name, so its numbers are left out. */
+export function namesIn(path: string): string[] {
+  return readdirSync(path).map((name) => name.replace(/-[\da-f]+-\d+$/, '')).sort()
 }
 
 export const batches = fc.array(

@@ -24,6 +24,7 @@ import { smallDisk } from '../support/small-disk.js'
 import { scratchFolder } from '../support/scratch.js'
 import { notOnWindows } from '../support/platform.js'
 import { eventually } from '../support/deadline.js'
+import { namesIn } from './journal-files.js'
 
 const root = scratchFolder()
 
@@ -304,7 +305,7 @@ test('keeps its folder when it was opened by a relative path and the working dir
   process.chdir(root)
   await write(journal, [['a', '1']])
   await close(journal)
-  t.deepEqual([readdirSync(join(path, 'data')), existsSync(join(root, 'data'))], [['journal'], false])
+  t.deepEqual([namesIn(join(path, 'data')), existsSync(join(root, 'data'))], [['journal', 'journal.synced'], false])
 })
 
 test('takes over a stale lock when the disk is full, and says to make room when there is none', async (t) => {

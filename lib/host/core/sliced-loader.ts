@@ -7,17 +7,23 @@
 import type { Work } from '../../base/slices.js'
 import type { Time } from '../../base/time.js'
 import type { Loader } from './loader.js'
+import type { ReadJournal } from '../../protocol/persistence/journal.js'
 import { readInSteps } from '../../protocol/persistence/read-in-steps.js'
 
 /** Pass it to one core as `loader`, and then call `load`. */
 export class SlicedLoader implements Loader {
   readonly time: Time
-  readonly read = readInSteps
+  readonly read: ReadJournal
   #load: Work | null = null
   /** The tasks that wait for the end of the load; null after it. */
   #held: (() => void)[] | null = []
 
-  constructor(private readonly hostTime: Time) {
+  /** @param checkRead is called once the journal was read, and fails the load if it throws */
+  constructor(private readonly hostTime: Time, checkRead?: () => void) {
+    this.read = function*(journal, each) {
+      yield* readInSteps(journal, each)
+      checkRead?.()
+    }
     this.time = {
       now: () => hostTime.now(),
       soon: (run) => this.soon(run),

@@ -9,7 +9,9 @@ import { splitGeneration } from '../../protocol/wire/generation.js'
 import { withHome } from '../expand-home.js'
 import { Folder } from './folder.js'
 import { holderOf } from './lock.js'
-import { scanFile, noFile } from './read-records.js'
+import { bootOf } from './lock-owner.js'
+import { isCorrupt, scanFile, noFile } from './read-records.js'
+import { SyncedLength } from './synced-length.js'
 
 export type Checked = {
   /**
@@ -52,12 +54,14 @@ export async function check(given: string): Promise<Checked> {
   const folder = withHome(given)
   try {
     const disk = new Folder(folder)
-    const [file, aside] = [disk.reader('journal'), disk.reader('journal.damaged')]
+    const aside = disk.reader('journal.damaged')
     aside?.close()
+    const file = disk.reader('journal')
     try {
       const contents = new JournalContents()
       const found = scanFile(file ?? noFile, (key, value) => contents.take(key, value))
-      const { start, clean, wholeBytes, damaged, torn, records } = found
+      const { head, start, clean, wholeBytes, torn, records } = found
+      const damaged = found.damaged || isCorrupt(found, new SyncedLength(folder).read(head?.file), bootOf())
       return {
         state: file === null ? 'none' : damaged ? 'damaged' : torn ? 'torn' : 'whole',
         bytes: file?.size ?? 0,

@@ -6,6 +6,7 @@ import type { Durable, Source } from '../../protocol/persistence/journal.js'
 import type { Appender } from './appender.js'
 import type { Images } from './image-keeper-interface.js'
 import type { FolderLock } from './lock.js'
+import type { SyncedLength } from './synced-length.js'
 
 export type FileJournalOptions = {
   durable: Durable
@@ -18,6 +19,8 @@ export type FileJournalOptions = {
   lock?: Pick<FolderLock, 'seized' | 'lost' | 'check' | 'renewDue'>
   /** Whether this process has replaced the file since it seized the lock, so that the former owner cannot reach it. */
   isRenewed?: boolean
+  /** Notes the synced length beside the file. Default: no note. */
+  syncedLength?: SyncedLength
   /** Keeps an image beside the file, for a fast start. Default: no image. */
   images?: Images
 }

@@ -73,7 +73,9 @@ export class TargetFolder {
 
 /** A killed renewal leaves its lock and its unfinished file. A new volume has `lost+found`. */
 function checkEmpty(folder: string): void {
-  const names = readdirSync(folder).filter((name) => name !== replacementName && !/^(lock(\..+)?|lost\+found)$/.test(name))
+  const names = readdirSync(folder).filter((name) =>
+    name !== replacementName && !/^(lock(\..+)?|journal\.synced-.+|lost\+found)$/.test(name)
+  )
   if (names.length === 0) return
   const finished = names.includes('journal') ? ' If a renewal wrote that journal, `journal check` shows its generation.' : ''
   throw refusal(`the target ${folder} is not empty`, `Choose a new folder.${finished}`)

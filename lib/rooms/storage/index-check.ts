@@ -4,6 +4,7 @@
  */
 import { GossipError } from '../../base/errors.js'
 import { promiseOf } from '../../host/core/journal-closer.js'
+import type { Damage } from '../../protocol/persistence/journal.js'
 import { emptyDigest } from '../loads/digest.js'
 import type { RoomRow } from './index-entries.js'
 import type { RoomJournals } from './journals.js'
@@ -67,6 +68,14 @@ export function changedError(names: readonly string[]): GossipError {
 export function damagedError(name: string): GossipError {
   const state = 'The room has the data before the damage, and continues as a new author; peers send the rest'
   return new GossipError('ERR_JOURNAL', `the journal of the room "${name}" is damaged. ${state}.`)
+}
+
+export function refusedRoomError(name: string, { path, at }: Damage): GossipError {
+  const problem = `the room "${name}" cannot be opened, because ${path} is damaged at byte ${at}`
+  const remedy = "Move that file out of the folder, and peers send the room's data again; or replace it with a backup. " +
+    'Neither needs a restart. If there is no other copy, start with `restored: true` (--restored), and open the room: ' +
+    'it then keeps the data before the damage.'
+  return new GossipError('ERR_JOURNAL', `${problem}; nothing was changed. ${remedy}`)
 }
 
 export function lostIndexError(how: 'damaged' | 'missing', canList: boolean): GossipError {

@@ -1,7 +1,7 @@
 /**
  * What `renew` refuses, and that it leaves the given journals and its target as they were.
  */
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { createStore, type StoreOptions } from '../../../index.js'
@@ -9,6 +9,7 @@ import { check, openJournal, renew, type RenewOptions } from '../../../lib/entri
 import { createKeys, signed } from '../../../lib/entries/signed.js'
 import { smallDisk } from '../../support/small-disk.js'
 import { close, filesOf, placeOf, withHost } from './folders.js'
+import { namesIn } from '../journal-files.js'
 
 function counted(folder: string, options: Partial<StoreOptions> = {}): Promise<unknown> {
   return withHost(folder, options, (store) => store.counter('calls').increment(5))
@@ -32,7 +33,7 @@ test('changes no given folder when it renews, even if a journal is torn and has 
   const before = from.map(filesOf)
   const { generation, ...renewed } = await renew({ from, to: at('deep/new'), host: 'gamma' })
   t.deepEqual(renewed, { host: 'gamma', cells: 1, cellsBefore: 2, copied: 0, otherHosts: [] })
-  t.deepEqual([from.map(filesOf), readdirSync(at('deep/new'))], [before, ['journal']])
+  t.deepEqual([from.map(filesOf), namesIn(at('deep/new'))], [before, ['journal', 'journal.synced']])
   const found = await check(at('deep/new'))
   t.deepEqual([found.state, found.closed, found.host, found.generation], ['whole', true, 'gamma', generation])
 })

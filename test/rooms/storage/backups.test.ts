@@ -60,6 +60,7 @@ async function countsExactly(t: Test, ann: Host, pub: Host): Promise<void> {
 const wholeFolder = [
   ['a copy of the folder', replaceFolder, false],
   ['a copy of the folder', replaceFolder, true],
+  ['a copy over the same files', rollBack, false],
   ['a snapshot', rollBack, true]
 ] as const
 
@@ -95,6 +96,7 @@ test('gets the lost writes back when a snapshot comes back without restored', as
   const given = await scene(t)
   await given.ann.close()
   rollBack(given)
+  for (const name of readdirSync(given.path)) if (name.includes('synced')) rmSync(join(given.path, name))
   const ann = await Host.start('ann', given.path)
   await ann.syncWith(given.pub)
   t.deepEqual(await ann.values(), { a: 11, b: 11 })

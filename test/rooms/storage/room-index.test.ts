@@ -61,19 +61,23 @@ test('syncs once for all rows that wait, and not for an unchanged row', async (t
   t.equal(place.disk.calls.sync - before, 1)
 })
 
-test('erases the digests of a copy for good, also when the disk is full at the first start', async (t) => {
+test('marks the rooms of a copy as restored for good, also when the disk is full at the first start', async (t) => {
   const place = await placeWith(format1)
   place.disk.plant('journal', place.disk.read('journal') ?? new Uint8Array(), true)
   place.disk.faults.room = place.disk.size
   const first = await RoomIndex.open(journalsAt(place))
-  t.deepEqual([rowsOf(first), codeOf(first.trouble)], [{ 'a/b': ' restored', 'lunch': '' }, 'ERR_DISK'], 'it starts, and says so')
+  t.deepEqual(
+    [rowsOf(first), codeOf(first.trouble)],
+    [{ 'a/b': ' restored', 'lunch': ' restored' }, 'ERR_DISK'],
+    'it starts, and says so'
+  )
   place.disk.crash()
   t.equal(await rejected(RoomIndex.open(journalsAt(place), { restored: true })), 'ERR_DISK', '`restored` must be stored')
   const index = await RoomIndex.open(journalsAt(place))
   place.disk.faults.room = Infinity
   await index.save('new', { digest: 'd2', isRestored: false })
   place.disk.blackout()
-  t.deepEqual(rowsOf(await RoomIndex.open(journalsAt(place))), { 'a/b': ' restored', 'lunch': '', 'new': 'd2' })
+  t.deepEqual(rowsOf(await RoomIndex.open(journalsAt(place))), { 'a/b': ' restored', 'lunch': ' restored', 'new': 'd2' })
 })
 
 test("holds back a room's writes until its digest is erased on the disk", async (t) => {
