@@ -133,7 +133,7 @@ for (const what of ['all', 'a list']) {
   })
 }
 
-test('applies a public block, but reveals no private one, when a pub follows all', { skip }, async (t) => {
+test('applies a public block, and relays but hides a privately blocked person, when a pub follows all', { skip }, async (t) => {
   const warnings = warningsIn(t)
   const [keys, bob, eve, relay] = [ssb.generate(), await bare(t), await bare(t), await bare(t)]
   await Promise.all([bob, eve].map((peer) => dial(peer, relay)))
@@ -145,8 +145,10 @@ test('applies a public block, but reveals no private one, when a pub follows all
   async function checkBlocks(pub: Opened): Promise<void> {
     await dial(relay, pub)
     await tell(eve, String(Math.random()), relay)
-    await tell(bob, String(Math.random()), pub)
-    t.deepEqual([statusAt(pub, eve), warnings.splice(0).map((text) => text.includes('privately blocked'))], [undefined, [true]])
+    const reader = await bare(t)
+    await dial(reader, pub)
+    await tell(bob, String(Math.random()), reader)
+    t.deepEqual([statusAt(reader, eve), statusAt(pub, eve), statusAt(pub, bob), warnings], [undefined, undefined, undefined, []])
     await pub.stop()
   }
   await checkBlocks(first)
