@@ -2,7 +2,7 @@
  * Tests that a row keeps its edits when its expiry rises.
  */
 import test from 'tape'
-import type { Store, StoreOptions } from '../../index.js'
+import { link as linkPlain, type Store, type StoreOptions } from '../../index.js'
 import { records } from '../../lib/entries/records.js'
 import { Club } from '../private/groups.js'
 import { ann, hostOf, link, meet } from '../signed/hosts.js'
@@ -111,3 +111,26 @@ test('refuses to renew a row until a time that has passed, such as a span that w
   refuses(t, () => list.extend(id, store.now() - 1), 'ERR_EXPIRED', 'the time has passed')
   t.equal(list.extend(id, store.now() + 1), true, 'an earlier time that is still ahead is no mistake')
 })
+
+for (const when of ['before the list has heard of it', 'ten minutes after it', 'after it, in a list that is opened then']) {
+  test(`starts a keyed row afresh, and keeps it editable, when it is inserted again at its expiry: ${when}`, (t) => {
+    const clock = new Clock()
+    let aheadMs = 0
+    const options = { expireDefault: 60 * minute, now: () => clock.date() + aheadMs }
+    const [first, other] = [storeAt(clock, 'first', options), storeAt(clock, 'other', options)]
+    const id = insertDefault(first)
+    listOf(first).update(id, { title: 'Holiday', note: 'old' })
+    const cut = linkPlain(first, other)
+    clock.run(100)
+    cut()
+    if (when.startsWith('before')) aheadMs = 61 * minute
+    else clock.run(70 * minute)
+    const store = when.endsWith('then') ? other : first
+    insertDefault(store)
+    t.deepEqual(listOf(store).get(id), { id, title: 'Untitled' })
+    clock.run(16 * minute)
+    listOf(store).update(id, { title: 'Work', note: 'new' })
+    t.deepEqual(listOf(store).get(id), { id, title: 'Work', note: 'new' })
+    t.end()
+  })
+}
