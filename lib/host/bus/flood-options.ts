@@ -35,7 +35,7 @@ export type FloodListeners<Message = Json> = {
   onGap?: ((gap: Gap) => void) | undefined
   /**
    * Returns a message's ID, for deduplication: a message is ignored while `flood.data` holds
-   * another with the same ID. Default: no message counts as a duplicate.
+   * another with the same ID. A message without an ID is never a duplicate. Default: none has an ID.
    */
   id?: ((message: NotInferred<Message>) => string) | undefined
 }

@@ -261,3 +261,16 @@ test('types messages by its type argument, which may be an interface, and otherw
   any.append({ any: ['thing'] })
   t.end()
 })
+
+test('takes no message for a duplicate when the option id gives nothing that tells them apart', (t) => {
+  for (const given of [undefined, null, { part: 1 }, Promise.resolve('x')]) {
+    const clock = new Clock()
+    const [a, b] = [floodAt(clock, 'a', { id: () => given as never }), floodAt(clock, 'b', { id: () => given as never })]
+    link(a.flood, b.flood)
+    clock.run(100)
+    for (const message of [1, 2]) a.flood.append(message)
+    clock.run(100)
+    t.deepEqual(b.messages, [1, 2])
+  }
+  t.end()
+})
