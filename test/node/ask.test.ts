@@ -183,3 +183,25 @@ test('does not give a restarted host the answer to a question of its earlier pro
   answers[1]?.('to the later')
   t.deepEqual(await Promise.all(questions), ['ERR_CLOSED', 'to the later'])
 })
+
+test('rejects a question without waiting for its timeout when the asked host closes', async (t) => {
+  const clock = new Clock()
+  const [network, options] = [memory(), { time: clock, now: clock.date }]
+  const alpha = memberOf(t, network, 'alpha', options)
+  await listening(alpha)
+  const beta = memberOf(t, network, 'beta', { ...options, connect: 'memory://alpha' })
+  const run = async (): Promise<void> => {
+    for (let i = 0; i < 10; i += 1) await doneIn(clock, 500, Promise.resolve())
+  }
+  alpha.answer(() => new Promise(() => {}))
+  await run()
+  let outcome: unknown
+  beta.ask('alpha', 1).catch((error: unknown) => (outcome = codeOf(error)))
+  await run()
+  t.equal(outcome, undefined)
+  void alpha.close()
+  await run()
+  t.equal(outcome, 'ERR_RESET')
+  void beta.close()
+  await run()
+})

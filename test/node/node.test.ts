@@ -495,3 +495,23 @@ test('does not read the arguments of an event as options when close is a listene
     t.deepEqual([await close(...told), errors], [undefined, []])
   }
 })
+
+test('throws nothing besides the rejection of ready when two ports are taken', async (t) => {
+  const owners = [nodeOf(t, 'a', { listen: loopback }), nodeOf(t, 'b', { listen: loopback })]
+  await listening(...owners)
+  const node = nodeOf(t, 'c', { listen: owners.map((one) => one.info() ?? '') })
+  t.equal(await node.ready().catch(codeOf), 'ERR_OPTION')
+  // An uncaught error would end this test.
+  await new Promise(setImmediate)
+  await node.close()
+})
+
+test('resolves close only when a listener that was still opening has closed', async (t) => {
+  const steps: string[] = []
+  const late = {
+    ...memory(),
+    listen: (uri: string) => ms(20).then(() => ({ uri, close: () => void steps.push('freed') }))
+  }
+  await nodeOf(t, 'a', { transports: { memory: late }, listen: 'memory://a' }).close()
+  t.deepEqual(steps, ['freed'])
+})

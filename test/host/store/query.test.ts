@@ -1,5 +1,15 @@
 import test from 'tape'
-import { bigint, createStore, link, type LiveQuery, type Page, type Query, type QueryRow, type Store } from '../../../index.js'
+import {
+  bigint,
+  createStore,
+  link,
+  type LiveQuery,
+  type Numbers,
+  type Page,
+  type Query,
+  type QueryRow,
+  type Store
+} from '../../../index.js'
 import { slidingWindow } from '../../../lib/entries/kinds.js'
 import { createStore as createSmallStore, query } from '../../../lib/entries/browser.js'
 import { Clock } from '../../support/clock.js'
@@ -262,5 +272,36 @@ test('calls a subscriber once, after the turn, when several rows were written', 
   t.deepEqual(pages, [])
   clock.run(0)
   t.deepEqual(pages, ['n0=1 n1=2'])
+  t.end()
+})
+
+test('shows the new value of a counter when its numbers have only private fields', (t) => {
+  class Cents {
+    readonly #count: number
+    constructor(count: number) {
+      this.#count = count
+    }
+    valueOf(): number {
+      return this.#count
+    }
+  }
+  const cents: Numbers<Cents> = {
+    name: 'cents',
+    zero: new Cents(0),
+    add: (a, b) => new Cents(Number(a) + Number(b)),
+    subtract: (a, b) => new Cents(Number(a) - Number(b)),
+    compare: (a, b) => Number(a) - Number(b),
+    encode: Number,
+    decode: (json) => (typeof json === 'number' ? new Cents(json) : undefined)
+  }
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { numbers: [cents] })
+  const all = store.query()
+  all.subscribe(() => {})
+  const shown = [250, 500].map((count) => {
+    store.counter('till', cents).increment(new Cents(count))
+    return Number(settled(clock, all).rows[0]?.value)
+  })
+  t.deepEqual(shown, [250, 750])
   t.end()
 })

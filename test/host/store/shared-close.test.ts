@@ -2,9 +2,10 @@
  * Tests a store that closes while its core goes on, as each store of a room does.
  */
 import test from 'tape'
-import { createGossip, createStore, limits, type Store } from '../../../index.js'
+import { createBus, createFlood, createGossip, createStore, limits, type Store } from '../../../index.js'
 import { slidingWindow } from '../../../lib/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
+import { thrown } from '../../support/thrown.js'
 
 /** Returns a function that opens another store on the same core. */
 function openerAt(clock: Clock): () => Store {
@@ -65,4 +66,23 @@ test('reads sets as current as counters when the store is closed', (t) => {
   other.counter('calls').increment()
   t.deepEqual([closed.set('guests').values(), closed.counter('calls').value], [['ann', 'bob'], 1])
   t.end()
+})
+
+test("shows a new element in a second store's set to a listener of the first store", (t) => {
+  const open = openerAt(new Clock())
+  const [first, second] = [open(), open()]
+  first.set('tags').add('old')
+  let seen = second.set('tags').values()
+  first.on('change', () => (seen = second.set('tags').values()))
+  first.set('tags').add('new')
+  t.deepEqual(seen, ['old', 'new'])
+  t.end()
+})
+
+test('refuses the writes of a store, bus or flood that is created on a closed core', async (t) => {
+  const gossip = createGossip({ host: 'site' })
+  await gossip.close()
+  t.match(thrown(() => createStore({ gossip }).counter('calls').increment()), /ERR_CLOSED/)
+  t.match(thrown(() => createBus({ gossip }).emit('news', 1)), /ERR_CLOSED/)
+  t.match(thrown(() => createFlood({ gossip }).append(1)), /ERR_CLOSED/)
 })

@@ -271,3 +271,23 @@ test('releases an idle iterator immediately when it ends, and yields changes sin
   t.deepEqual([await aborted.next(), store.valueListeners.isIdle], [{ value: undefined, done: true }, true])
   await store.close()
 })
+
+test("lists a window's count only when it has the default span", async (t) => {
+  const store = storeAt(new Clock(), 'alpha', { kinds })
+  store.use(slidingWindow, 'hour', { spanMs: 3_600_000 }).add(5)
+  store.use(slidingWindow, 'minute').add(7)
+  const values: unknown[] = []
+  for await (const { name, value } of store.entries()) values.push([name, value])
+  t.deepEqual(values, [['hour', undefined], ['minute', 7]])
+})
+
+test("keeps a register's value when its check gives anything falsy for a new one", (t) => {
+  const store = storeAt(new Clock(), 'alpha')
+  store.register('motd').write('good')
+  for (const answer of [false, null, undefined, 0, '']) {
+    const check = (value: unknown): value is string => (value === 'good' || answer) as boolean
+    t.match(thrown(() => store.register('motd', { check }).write('bad')), /ERR_OPTION/)
+  }
+  t.equal(store.register('motd').value, 'good')
+  t.end()
+})
