@@ -4,7 +4,9 @@
 import test from 'tape'
 import { createBus, type Bus, type Store } from '../../index.js'
 import type { Core } from '../../lib/host/core/core.js'
+import { chunksOf } from '../support/exports.js'
 import { slow } from '../support/slow.js'
+import { codeOf } from '../support/thrown.js'
 import { authorsOf, bytesOf, flavours, hostOf, liveBytesOf, rest, type Flavour } from './loads/flavours.js'
 import { hour, minute, second, World, type Host } from './world.js'
 
@@ -205,3 +207,22 @@ for (const flavour of flavours) {
     t.ok(Math.min(ann.disk.loads.length, pub.disk.loads.length) > 80)
   })
 }
+
+test('waits in settled for an import when the room was loaded again since', async (t) => {
+  const world = new World()
+  const [old, ann, pub] = [await world.start('old'), await world.start(hostOf('plain', 'ann')), await world.start('pub')]
+  await old.add(5)
+  const chunks = await world.wait(chunksOf(await old.open()))
+  const settled = async (store: Store): Promise<unknown> => {
+    const outcome = await world.wait(store.settled({ timeoutMs: 5 * second }).catch(codeOf))
+    await world.wait(store.close())
+    return outcome
+  }
+  const store = await ann.open()
+  await world.wait(store.importFrom(chunks))
+  t.equal(await settled(store), 'ERR_TIMEOUT')
+  await rest(world)
+  t.deepEqual([await settled(await ann.open()), ann.disk.loads.length], ['ERR_TIMEOUT', 2])
+  world.connect(ann, pub)
+  t.deepEqual([await settled(await ann.open()), await pub.storedCount()], [['pub'], 5])
+})

@@ -20,14 +20,17 @@ export class StartState {
   /** Null if this host's own writes are confirmed. */
   readonly #unconfirmed: StartPoint | null
   readonly #reportedSteps: number
+  /** `Replica.imported`, by the authors' ids. */
+  readonly #imported: readonly (readonly [string, number])[]
 
   /** The core must have closed its journal without an error. */
   constructor(core: Core) {
-    const { replica: { own, timelines, unconfirmed }, history } = core
+    const { replica: { own, timelines, unconfirmed, imported }, history } = core
     this.#position = positionOf(own)
     this.#isStartDue = timelines?.isStartDue ?? true
     this.#unconfirmed = unconfirmed?.of(own)?.startPoint ?? null
     this.#reportedSteps = history.reportedSteps
+    this.#imported = Array.from(imported, ([{ id }, seq]) => [id, seq])
   }
 
   /** Whether the journal is as the store left it. Otherwise a backup may have been put back. */
@@ -38,6 +41,10 @@ export class StartState {
   /** Makes a core continue the start. Call it before the core's first write and first session. */
   continueStart(core: Core): void {
     const { replica } = core
+    for (const [id, seq] of this.#imported) {
+      const author = replica.log.author(id)
+      if (author !== undefined) replica.noteImport(author, seq)
+    }
     if (!this.#isStartDue) replica.timelines?.continueStart()
     const { unconfirmed, own } = replica
     const writes = unconfirmed?.of(own)

@@ -12,7 +12,7 @@ import type { Session } from '../../protocol/sync/session.js'
 /** For each author's id, a seq. */
 export type Vector = Record<string, number>
 
-/** `written` has the last data of each chosen author. `isEmpty` means that no author has data. */
+/** `written` has the last data of each chosen or imported author. `isEmpty` means that no author has data. */
 export type Measure = { readonly written: Vector; readonly isEmpty: boolean }
 
 /** *Data* is what a deleted copy would lose: no event, anchor or transient change. */
@@ -25,10 +25,12 @@ export function isDataOrEvent(change: Change): boolean {
 }
 
 export function measure(core: Core, isChosen: (host: string) => boolean): Measure {
-  const authors = [...core.replica.log.everyAuthor()]
+  const { replica } = core
+  const authors = [...replica.log.everyAuthor()]
   const chosen = authors.filter(({ host }) => isChosen(host))
+  const imported = lastWrites(replica.imported.keys(), (change) => isData(change) && replica.isImported(change))
   return {
-    written: vectorOf(lastWrites(chosen, isData)),
+    written: vectorOf([...imported, ...lastWrites(chosen, isData)]),
     isEmpty: authors.every(({ series }) => series.last(isData) === undefined)
   }
 }
