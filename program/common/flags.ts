@@ -31,6 +31,19 @@ export function textFlag(flags: string, description: string): Option {
   })
 }
 
+/**
+ * A flag that decides who gets in, and so may be given only once. Otherwise the last value would
+ * count alone, and a second `--follow-file` would drop the data of everybody in the first.
+ */
+export function single(option: Option): Option {
+  const { parseArg = (text: string): unknown => text } = option
+  return option.argParser<unknown>((text, before) => {
+    // Commander's own error would show the value, which may be a token.
+    if (before !== undefined && before !== text) throw new Failure(`${option.long} takes one value, but got two.`, exits.usage)
+    return parseArg(text, before)
+  })
+}
+
 /** A list flag. It may be repeated, or have comma-separated values. */
 export function listFlag(flags: string, description: string): Option {
   return flag(flags, `${description} (may be repeated; commas in the environment)`).argParser<string[]>((text, before = []) => {

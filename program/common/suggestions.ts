@@ -35,7 +35,9 @@ const otherWords: ReadonlyMap<string, readonly string[]> = new Map([
 ])
 
 /** Returns an error of `command`, with a suggestion if there is a better one than Commander's. */
-export function withSuggestion(text: string, command: Command): string {
+export function withSuggestion(given: string, command: Command): string {
+  // The value of a misspelt flag may be a token.
+  const text = given.replace(/^(error: unknown option '[^'=]+)=[^]*'/, "$1'")
   const [error, word] = /^error: unknown command '(.*)'/.exec(text) ?? []
   if (text.startsWith("error: too many arguments for 'host'")) return `${text}(To name the host, write --host NAME.)\n`
   if (word === undefined) return withFlagHint(text, command)

@@ -2,6 +2,7 @@
  * Parses the values of `--http`, `--http-name` and `--http-origin`.
  */
 import { isIP } from 'node:net'
+import { maskedAddress } from '../../lib/base/redact-address.js'
 import { exits, Failure } from '../common/exit-codes.js'
 
 /** Parses `127.0.0.1:8080`, `[::1]:8080`, or the same as a URL. A port alone means the loopback. */
@@ -14,7 +15,7 @@ export function httpAddress(text: string): { address: string; port: number } {
   const forms = port === undefined
     ? 'a port, or an address like 127.0.0.1:8080'
     : `127.0.0.1:${port} for this machine alone, or 0.0.0.0:${port} for all interfaces`
-  throw new Failure(`--http takes ${forms}, not "${text}".`, exits.usage)
+  throw new Failure(`--http takes ${forms}, not "${maskedAddress(text)}".`, exits.usage)
 }
 
 /**
@@ -24,7 +25,10 @@ export function pageOrigin(text: string): string {
   const { protocol = '', host = '', pathname = '', href = '' } = URL.canParse(text) ? new URL(text) : {}
   const origin = `${protocol}//${host}`
   if (host !== '' && (pathname === '' || pathname === '/') && href === `${origin}${pathname}`) return origin
-  throw new Failure(`--http-origin takes the origin of a page, like http://localhost:5173, not "${text}".`, exits.usage)
+  throw new Failure(
+    `--http-origin takes the origin of a page, like http://localhost:5173, not "${maskedAddress(text)}".`,
+    exits.usage
+  )
 }
 
 /** Returns the name that a `Host` header has for `Example.org:8080` or `https://example.org/`. */

@@ -4,7 +4,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { heartbeatMs, patternMax } from '../common/limits.js'
 import { shownJson } from '../common/text.js'
-import { Refusal, type Request } from './answer.js'
+import { Refusal } from './answer.js'
 import type { Query } from './query.js'
 
 /**
@@ -16,10 +16,10 @@ export function lastIdOf({ headers }: IncomingMessage, query: Query): string | n
 }
 
 /** Returns the pattern in the parameter `names`, or null for all names. */
-export function patternIn(query: Query, request: Request): string | null {
+export function patternIn(query: Query): string | null {
   const pattern = query.text('names')
   if (pattern !== null && pattern.length > patternMax) throw new Refusal(400, `a pattern has at most ${patternMax} characters.`)
-  if (pattern === '') request.warn(['names is empty, and so matches no name; leave it out to get all.'])
+  if (pattern === '') throw new Refusal(400, 'the pattern is empty, and so matches no name; leave it out to get all.')
   return pattern
 }
 

@@ -3,6 +3,7 @@
  *
  * A parser cannot continue after an error. So the request is encoded, and goes to the server again as a new connection.
  */
+import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 
 /** The error of Node's `clientError` event, with the chunk that failed and the offset of the failure. */
@@ -31,6 +32,10 @@ export class ReplayedSocket extends Duplex {
       if (!this.push(chunk)) socket.pause()
     })
     socket.on('end', () => this.push(null)).on('close', () => this.destroy())
+  }
+
+  get remoteAddress(): string | undefined {
+    return (this.socket as Socket).remoteAddress
   }
 
   override _read(): void {

@@ -50,13 +50,17 @@ function App(): JSX.Element {
   const [locked, setLocked] = useState<'' | 'first' | 'wrong'>('')
   const [host, setHost] = useState('')
   const [tries, setTries] = useState(0)
+  const [fault, setFault] = useState('')
   whenLocked((wrong) => setLocked(wrong ? 'wrong' : 'first'))
   useEffect(() => {
     if (locked !== '') return
     get<Mode>('/mode').then((found) => {
       setMode(found)
       setHost((now) => (now === '' ? found.hosts[0] ?? '' : now))
-    }, () => setTimeout(() => setTries(tries + 1), 1_000))
+    }, (error: Error) => {
+      setFault(error.message)
+      setTimeout(() => setTries(tries + 1), 1_000)
+    })
   }, [tries, locked])
   if (locked !== '')
     return (
@@ -68,7 +72,7 @@ function App(): JSX.Element {
         }}
       />
     )
-  if (mode === null) return <p class="empty">Connecting…</p>
+  if (mode === null) return <p class="empty">{fault === '' ? 'Connecting…' : `Cannot connect: ${fault}`}</p>
   if (mode.rooms === true) return <RoomsPage name={host} />
   const base = mode.demo ? `/hosts/${encodeURIComponent(host)}` : ''
   return (

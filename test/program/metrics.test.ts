@@ -65,7 +65,7 @@ test('logs and counts a write from a clock that is ahead, and keeps it only with
     t.equal(await alarms(), '0')
     const fast = createNode({ host: 'β', connect: [uri], now: () => Date.now() + 3_600_000, stamps: 'any' })
     t.teardown(() => fast.close())
-    fast.store.register('motd').write('hello')
+    fast.store.on('undelivered', () => {}).register('motd').write('hello')
     await host.says(/A write of "β" is dated 3\d{3} seconds ahead/)
     t.equal(await alarms(), '1')
     t.equal((await read<{ cells: number }>(port, '/stats')).cells, flags.length === 0 ? 0 : 1)

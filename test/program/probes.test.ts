@@ -63,6 +63,7 @@ test('a host whose disk is full is alive and not ready, until there is room', as
     ({ status } = await post(port, `/registers/r${i}`, { value: 'x'.repeat(5_000) }))
   t.deepEqual(await told(port, '/ready'), [503, { ready: false, why: 'the journal cannot be written' }])
   t.deepEqual(await told(port, '/alive'), [200, { alive: true }])
+  t.equal((await post(port, '/health', {})).body, (await ask(port, '/health')).body, 'a POST that reads is no write')
   t.equal(await writable(), '0')
   const [status, { coherent, doubts, unwritable }] = await told(port, '/health') as [
     number,

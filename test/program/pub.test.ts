@@ -1,6 +1,7 @@
 /**
  * Tests the command `identity`, the identity and follow files, and a host that serves as a pub.
  */
+import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
@@ -14,7 +15,7 @@ import { readIdentity } from '../../program/host/identity-file.js'
 import { SignedPub } from '../../program/host/signed-pub.js'
 import { ann, bob, eve, net, type Person } from '../signed/hosts.js'
 import { freePort } from '../support/loopback.js'
-import { listening, run, says } from '../support/built.js'
+import { env, listening, program, run, says } from '../support/built.js'
 import { ask as request, events, post, raw, served, until } from '../support/requests.js'
 
 const savedAs: ((text: string) => string | Buffer)[] = [
@@ -49,6 +50,13 @@ test('creates a private secret once, and then shows its identity', async (t) => 
   t.equal(statSync(path).mode & 0o777, 0o400)
   t.deepEqual(JSON.parse((await run(['identity', path, '--json'])).out), { identity: first.out.trim(), created: false })
   t.equal(readFileSync(path, 'utf8'), secret)
+})
+
+test('leaves no file when it cannot write the secret', async (t) => {
+  const path = filesIn()('secret')
+  const { status } = spawnSync('sh', ['-c', 'ulimit -f 0; exec "$@"', 'sh', process.execPath, program, 'identity', path], { env })
+  t.deepEqual([status, existsSync(path)], [1, false])
+  t.equal((await run(['identity', path])).code, 0)
 })
 
 test('creates no secret when it gets an identity or a key in place of a path', async (t) => {
@@ -154,6 +162,8 @@ test('relays its members, reads by identity, and loses nothing to a wrong secret
   await host.says(/it signs as @.*\/attic, and follows 2 identities/)
   const nodes = await Promise.all([nodeOf(t, ann, [], uri), nodeOf(t, bob, [ann.id], uri), nodeOf(t, eve, [], uri)])
   const [atAnn, atBob] = nodes
+  // The pub will drop his writes.
+  atBob.store.on('undelivered', () => {})
   for (const [i, { store }] of nodes.entries()) store.counter('likes').increment(i + 1)
   atAnn.store.register(`${ann.id}/name`).write('Ann')
   atAnn.store.set('tags').add('soup')

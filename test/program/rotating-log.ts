@@ -395,7 +395,6 @@ export class History {
             isOperator: () => true,
             body: async () => JSON.parse(JSON.stringify(body)) as unknown,
             raw: {} as IncomingMessage,
-            warn: () => {},
             signal: new AbortController().signal
           })
         } catch (error) {

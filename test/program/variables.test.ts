@@ -273,3 +273,15 @@ test('warns when a variable or a name at a host cannot do what it seems to', asy
   t.doesNotMatch(log, /hidden-word|_PORT/)
   t.match((await run(['host', '--key=hidden-word'])).err, /^error: unknown option '--key'\n.*--key-file/)
 })
+
+test('takes PULL_GOSSIP_ONCE as the name of a write, unless it is a word for off', async (t) => {
+  await hosted(t, 'alpha')
+  const twice = async (value: string): Promise<string> => {
+    const count = () => run(['counter', 'incr', `calls/${value}`], { more: { PULL_GOSSIP_ONCE: value } })
+    await count()
+    return (await count()).out.trim()
+  }
+  t.deepEqual(await Promise.all(['jobs/17', '0', 'false'].map(twice)), ['1', '1', '2'])
+  t.throws(() => checkEnvironment(programOf(), { PULL_GOSSIP_ONCE: 'jobs/17' }, ['demo']), /takes 1 or 0/)
+  t.doesNotThrow(() => checkEnvironment(programOf(), { PULL_GOSSIP_ONCE: 'jobs/17' }, ['host']))
+})

@@ -2,7 +2,7 @@
  * Lists the events of `/events` and `/bus` with their data. They are a part of `table.ts`.
  */
 import { kept } from './operation.js'
-import { anyJson, arrayOf, instant, objectOf, oneOf, ref, text, truth, until, warning, whole, type Fields } from './schemas.js'
+import { anyJson, arrayOf, instant, objectOf, oneOf, ref, text, truth, until, whole, type Fields } from './schemas.js'
 
 const host = text()
 const named = { kind: text(), name: text() }
@@ -11,7 +11,7 @@ const doubts = arrayOf(ref('Doubt'))
 const missed = { ...whole('How many this reader has missed; null after a restart of the host.'), type: ['integer', 'null'] }
 
 export const changeEvents: Fields = {
-  host: objectOf({ host, coherent: truth(), since: instant('When coherent last changed'), doubts }, warning),
+  host: objectOf({ host, coherent: truth(), since: instant('When coherent last changed'), doubts }),
   change: objectOf({
     ...named,
     host,
@@ -22,7 +22,7 @@ export const changeEvents: Fields = {
     expire: until,
     body: anyJson('The change as on the wire.')
   }),
-  delete: objectOf({ ...named, host, value }, kept),
+  delete: objectOf({ ...named, host, value }, { kept: kept.kept }),
   expire: objectOf(named),
   'connect, sync or disconnect': objectOf({ host }),
   refused: objectOf({ host, code: text(), count: whole(), by: oneOf(['us', 'peer'], 'Which side has refused.') }),
@@ -31,7 +31,7 @@ export const changeEvents: Fields = {
 }
 
 export const busEvents: Fields = {
-  host: objectOf({ host }, warning),
+  host: objectOf({ host }),
   heard: objectOf({ name: text(), args: arrayOf(anyJson('Any JSON.')), host, at: instant('When this host heard it') }),
   gap: objectOf({
     host,

@@ -27,7 +27,10 @@ export const once = {
   onceMs: whole('How long the record lasts.')
 }
 export const repeated = { repeated: truth('The write was made before, by a request with the same once.') }
-export const kept = { kept: whole('Of a signed host: how many stay, because other identities wrote them.') }
+export const kept = {
+  kept: whole('Of a signed host: how many stay, because other identities wrote them.'),
+  warning: text('Explains kept.')
+}
 const expire = instant('When it ends')
 
 /** The answer about one name. */

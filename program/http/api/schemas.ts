@@ -42,13 +42,11 @@ export const until: Schema = {
   description: 'When the name expires, in milliseconds since 1970, or "never".'
 }
 
-export const warning = { warning: text('Names what the query had to no effect, or what a removal has left.') }
-
 /** An answer that says whether the host is coherent. */
 export function answerOf(required: Fields, optional: Fields = {}): Schema {
   return objectOf(
     { ...required, coherent: truth('Whether the host has heard from every expected host.') },
-    { doubts: arrayOf(ref('Doubt')), ...warning, ...optional }
+    { doubts: arrayOf(ref('Doubt')), ...optional }
   )
 }
 

@@ -75,9 +75,9 @@ function countsOf(given: unknown): Map<string, number> {
 function positionOf(given: unknown): Position | null {
   if (given === undefined || given === null) return null
   if (typeof given !== 'object' || Array.isArray(given)) throw wrongField('position', 'an object', given)
-  const { name, before, after } = given as Partial<Position>
-  if (name === undefined || before === undefined || after === undefined) {
-    throw new Refusal(400, 'a position needs name, before and after.')
+  const { name, before, after, ...rest } = given as Partial<Position>
+  if (name === undefined || before === undefined || after === undefined || Object.keys(rest).length > 0) {
+    throw new Refusal(400, 'a position needs name, before and after, and takes no other field.')
   }
   if (typeof name !== 'string') throw wrongField('the name of a position', 'a string', name)
   return { name, before, after }

@@ -10,9 +10,8 @@ import { budget, type Budget } from '../../../lib/entries/kinds.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { realTime } from '../../../lib/base/time.js'
 import { fields, Refusal, unlessAborted, writing, wrongField, type Answer, type Request } from '../answer.js'
-import { bodyFieldsOf, parametersOf } from '../api/table.js'
+import { bodyFieldsOf } from '../api/table.js'
 import { IdempotencyNote, noteFields, writeOnce, type Repeated } from './idempotent-writes.js'
-import { Query } from '../query.js'
 import { expiryOf, reading } from './value-answer.js'
 import { ending } from './values.js'
 
@@ -32,7 +31,6 @@ export async function budgets(store: Store, name: string, request: Request): Pro
   const answer = (more: object = {}): Answer => ({
     json: { ...reading(store, name, held.value), granted: held.granted, ...expiryOf(held), ...more }
   })
-  new Query(request.query, parametersOf('/budgets/{name}'))
   if (!writing(request)) return answer()
   const given = await fields(request, bodyFieldsOf('/budgets/{name}'))
   const action = actionOf(given)

@@ -21,8 +21,7 @@ import {
   wrongMethod,
   type Answer,
   type Request,
-  type Route,
-  type Warned
+  type Route
 } from '../answer.js'
 import { bodyFieldsOf, parametersOf } from '../api/table.js'
 import { EventStream, lastIdOf, patternIn } from '../event-stream.js'
@@ -47,11 +46,11 @@ function listen({ busBuffer }: HostStateWatch, request: Request, enter: () => ()
   const { method, raw } = request
   if (method !== 'GET') throw wrongMethod(method, ['GET'], '; events are posted to /bus/EVENT')
   const query = new Query(request.query, parametersOf('/bus'))
-  const pattern = patternIn(query, request)
+  const pattern = patternIn(query)
   const last = lastIdOf(raw, query)
   const old = query.flag('old')
   const leave = enter()
-  return { stream: (response, warned) => void new BusReader(busBuffer, pattern, last, old, response, warned, leave) }
+  return { stream: (response) => void new BusReader(busBuffer, pattern, last, old, response, leave) }
 }
 
 /** One reader of `/bus`. */
@@ -67,7 +66,6 @@ class BusReader {
     last: string | null,
     old: boolean,
     response: ServerResponse,
-    warned: Warned,
     leave: () => void
   ) {
     const next = last === null ? null : this.nextAfter(last)
@@ -77,7 +75,7 @@ class BusReader {
       part()
       leave()
     }, () => `${busBuffer.run}-${this.at}`)
-    this.stream.tell('host', { host: busBuffer.bus.host, ...warned })
+    this.stream.tell('host', { host: busBuffer.bus.host })
     if (last !== null && next === null) this.stream.tell('skipped', { events: null })
     // The names of dropped events are unknown, so with a pattern the count is an upper bound.
     else if (next !== null && next < busBuffer.start)

@@ -1,15 +1,14 @@
 /**
  * Serves `DELETE` on a counter, register or set, and on `/names`.
  *
- * Other requests only warn of unrelated parameters. A deletion refuses them: `DELETE /sets/online?has=bob`
- * was meant to delete less than the set.
+ * A deletion cannot be undone, so it takes its parameters only in their exact spelling, and only once.
  */
 import { GossipError, isGossipError } from '../../../lib/base/errors.js'
 import { together } from '../../../lib/host/store/dry-run.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { isServerName } from '../../../lib/protocol/log/server-names.js'
 import { deletableKinds, type KindName } from '../../common/kinds.js'
-import { checkName, checkWriteAccess, fields, Refusal, type Answer, type Request, type Route } from '../answer.js'
+import { checkName, checkWriteAccess, fields, hasBody, Refusal, type Answer, type Request, type Route } from '../answer.js'
 import { parametersOf } from '../api/table.js'
 import { Query } from '../query.js'
 import type { HostStateWatch } from '../state/host-state.js'
@@ -42,7 +41,7 @@ export async function deleteOne(
   // The note comes first: a second deletion would remove what was written since the first.
   if (note === null) remove()
   else note.writeBefore(remove)
-  return { json: { name, deleted, ...kept(store, request, Number(isKept(store, kind, name)), 'name'), ...doubted(store) } }
+  return { json: { name, deleted, ...kept(store, Number(isKept(store, kind, name)), 'name'), ...doubted(store) } }
 }
 
 /** Serves `DELETE /names`: one `name` in all kinds, or all names with a `prefix`. */
@@ -62,19 +61,18 @@ async function deleteNames(watch: HostStateWatch, request: Request, running: Run
   const { name, text, kind } = selection
   checkName(request, text)
   const note = IdempotencyNote.of(store, given, { [name === null ? 'deleteAll' : 'delete']: text, kind })
-  if (note === null) return deleteSelected(watch, request, selection, null)
+  if (note === null) return deleteSelected(watch, selection, null)
   if ((kind ?? 'register') === 'register' && (name === null ? note.name.startsWith(text) : note.name === text))
     throw deletesNote()
   // A retry after a timeout may arrive before the first request has written its note.
   while (running.has(note.name)) await Promise.allSettled([running.get(note.name)])
-  const answer = deleteSelected(watch, request, selection, note).finally(() => running.delete(note.name))
+  const answer = deleteSelected(watch, selection, note).finally(() => running.delete(note.name))
   running.set(note.name, answer)
   return answer
 }
 
 async function deleteSelected(
   watch: HostStateWatch,
-  request: Request,
   selection: Selection,
   note: IdempotencyNote | null
 ): Promise<Answer> {
@@ -95,7 +93,7 @@ async function deleteSelected(
     return { status: error.code === 'ERR_FULL' ? 507 : 503, json: { code: error.code, message, written: true } }
   }
   const left = watch.pub === null ? 0 : await countListed(watch, selection)
-  return { json: { deleted, ...kept(store, request, left, 'name'), ...doubted(store) } }
+  return { json: { deleted, ...kept(store, left, 'name'), ...doubted(store) } }
 }
 
 function kindsOf({ kind }: Selection): readonly KindName[] {
@@ -150,9 +148,7 @@ async function fieldsOfDeletion(request: Request, parameters: readonly string[])
     if (request.query.getAll(key).length > 1) throw new Refusal(400, `${key} is given twice; nothing was deleted.`)
   }
   if (request.path.length > 1 && request.query.has('name')) throw new Refusal(400, 'name is given twice; nothing was deleted.')
-  const { 'content-length': length = '0', 'transfer-encoding': encoding } = request.raw.headers
-  const hasBody = length !== '0' || encoding !== undefined
-  return fields(hasBody ? request : { ...request, body: () => Promise.resolve({}) }, noteFields)
+  return fields(hasBody(request) ? request : { ...request, body: () => Promise.resolve({}) }, noteFields)
 }
 
 function deletesNote(): Refusal {

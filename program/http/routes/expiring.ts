@@ -6,8 +6,7 @@ import { isWhole } from '../../../lib/base/limits.js'
 import { expiringCounter, expiringRegister } from '../../../lib/entries/kinds.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { fields, Refusal, writing, wrongField, type Answer, type Request, type Route } from '../answer.js'
-import { bodyFieldsOf, parametersOf } from '../api/table.js'
-import { Query } from '../query.js'
+import { bodyFieldsOf } from '../api/table.js'
 import { IdempotencyNote, writeOnce, type Repeated } from './idempotent-writes.js'
 import { expiryOf, reading } from './value-answer.js'
 import { named } from './values.js'
@@ -21,7 +20,6 @@ export function expiringRoutes(store: Store): Route[] {
 
 async function counter(store: Store, name: string, request: Request): Promise<Answer> {
   const held = store.use(expiringCounter, name)
-  new Query(request.query, parametersOf('/expiring-counters/{name}'))
   let repeated: Repeated = {}
   if (writing(request)) {
     const given = await fields(request, bodyFieldsOf('/expiring-counters/{name}'))
@@ -35,7 +33,6 @@ async function counter(store: Store, name: string, request: Request): Promise<An
 
 async function register(store: Store, name: string, request: Request): Promise<Answer> {
   const held = store.use(expiringRegister, name)
-  new Query(request.query, parametersOf('/expiring-registers/{name}'))
   if (writing(request)) {
     const given = await fields(request, bodyFieldsOf('/expiring-registers/{name}'))
     if (actionOf(given, ['value', 'clear']) === 'clear') held.clear()

@@ -29,6 +29,9 @@ function healthMetrics(add: Add, watch: HostStateWatch): void {
   add('writable', '1 while writes are accepted, 0 while the journal cannot be written.', [], () => {
     return one(journalFault(watch.node) === null ? 1 : 0)
   })
+  add('files_applied', '1 while the key file and the follow file are in use, 0 while one of them is wrong.', [], () => {
+    return one((watch.keyFault ?? watch.pub?.fault ?? null) === null ? 1 : 0)
+  })
   add('clock_alarms_total', 'Alarms that a received register is dated in the future; at most one an hour.', [], () => {
     return one(watch.clockAlarms)
   })

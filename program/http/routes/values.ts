@@ -80,7 +80,7 @@ async function register(store: Store, name: string, request: Request): Promise<A
   }
   const { value } = register
   const written = value !== undefined
-  const left = kept(store, request, Number(isCleared && written), 'value')
+  const left = kept(store, Number(isCleared && written), 'value')
   return { json: { ...reading(store, name, value ?? null), written, ...expiryOf(register), ...left } }
 }
 
@@ -94,6 +94,9 @@ async function set(store: Store, name: string, request: Request): Promise<Answer
     const options = ending(given)
     const clear = given.get('clear') ?? false
     if (typeof clear !== 'boolean') throw wrongField('clear', 'true or false', clear)
+    if (options.expire !== undefined && given.size === 1) {
+      throw new Refusal(400, 'expire goes with add, delete or clear; nothing was changed.')
+    }
     const ownSize = (): number => readOwn(store.core, () => set.size)
     const changed = together(store, () => {
       let count = 0
@@ -107,7 +110,7 @@ async function set(store: Store, name: string, request: Request): Promise<Answer
     })
     // The elements that the request has added again are meant to stay.
     const stay = clear ? set.size - added.size : [...removed].filter((one) => !added.has(one) && set.has(one)).length
-    return { json: { ...reading(store, name, set.size), changed, ...expiryOf(set), ...kept(store, request, stay, 'element') } }
+    return { json: { ...reading(store, name, set.size), changed, ...expiryOf(set), ...kept(store, stay, 'element') } }
   }
   const element = query.text('has')
   return { json: { ...reading(store, name, element === null ? set.values() : set.has(element)), ...expiryOf(set) } }

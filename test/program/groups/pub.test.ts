@@ -88,8 +88,8 @@ test('opens and closes rooms for connected members when the file changes', async
 
   writeFileSync(files.file, `# Groups\nhttps://example.org/#${secret}\n`)
   await pub.says(/the old tickets stay: .* secret .* line 2/)
-  const health = await says(t, ['health', '--host', 'pub'])
-  t.match(health, /the old tickets stay/)
+  const { code, out: health } = await run(['health', '--host', 'pub'])
+  t.match(`${code} ${health}`, /^1 .*the old tickets stay/s)
   t.equal(await sample(port, 'tickets_applied'), 0)
   t.notOk((pub.out + health + (await ask(port, '/rooms')).body).includes(secret.slice(8, 20)))
   rmSync(files.file)
