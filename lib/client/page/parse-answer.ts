@@ -26,7 +26,7 @@ export function parseAnswer(text: string): Answer & Partial<Hello> {
 }
 
 function isHello({ visit, server, now, pingMs, f = [] }: Record<string, unknown>): boolean {
-  return isString(visit) && isString(server) && isNumber(now) && isNumber(pingMs) && isArray(f)
+  return isString(visit) && isString(server) && isNumber(now) && isNumber(pingMs) && pingMs > 0 && isArray(f)
 }
 
 function isRow(kind: unknown, [name, stamp, value, removed]: unknown[]): boolean {
@@ -43,6 +43,6 @@ function isString(value: unknown): boolean {
   return typeof value === 'string'
 }
 
-function isNumber(value: unknown): boolean {
+function isNumber(value: unknown): value is number {
   return Number.isFinite(value)
 }
