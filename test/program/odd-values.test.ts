@@ -69,6 +69,7 @@ async function start(t: Test, ...flags: string[]): Promise<{ host: Program; watc
 
 /** Asserts that the host shows all that it knows, and then stops normally. */
 async function inspect(t: Test, { host, watch, httpPort }: Awaited<ReturnType<typeof start>>, more: string[]): Promise<void> {
+  t.doesNotMatch(host.err, trouble)
   await host.says(/refuses changes/)
   await watch.says(/calls/)
   for (const path of ['/', '/metrics', '/peers', '/stats', '/health', '/members', '/names', '/explain/calls'])
