@@ -109,7 +109,7 @@ test('suggests the nearest word and exits with 2 when input is misspelt', async 
       {},
       /unknown option '--host'\n\(Write --host at the end, after the command\.\)\n\(pull-gossip counter --help/
     ],
-    [['--host=alpha', 'names'], {}, /unknown option '--host=alpha'\n\(Write --host at the end, after the command\.\)\n/],
+    [['--host=alpha', 'names'], {}, /unknown option '--host'\n\(Write --host at the end, after the command\.\)\n/],
     [['names', '--limit', '5'], {}, /^error: unknown option '--limit'\n\(pull-gossip names --help says what it takes\)\n$/],
     [
       ['get', 'calls'],
