@@ -9,7 +9,7 @@ import { Clock, doneIn } from '../support/clock.js'
 import { slow } from '../support/slow.js'
 import { join, storeAt } from '../support/stores.js'
 import { thrown } from '../support/thrown.js'
-import { ann, bob, carl, eve, give, Hand, hostOf, link, meet, net, record } from './hosts.js'
+import { ann, bob, carl, eve, give, Hand, hostOf, link, meet, net, record, type Host } from './hosts.js'
 
 test('replicates every kind through a relay when all are followed', (t) => {
   const clock = new Clock()
@@ -321,6 +321,31 @@ test('ends the session with ERR_NET when only one end signs', (t) => {
   meet(clock, a, plain)
   t.ok(codes.includes('ERR_NET'), codes.join())
   t.equal(a.statistics().cells, 0)
+  t.end()
+})
+
+test('keeps a stream through a rotation of the network key, and ends that of a peer with the old key', (t) => {
+  const [old, fresh] = ['the key until now', 'the key from now on']
+  // With `slowMs`, signatures take time, so the first keys change during the handshake.
+  for (const slowMs of [undefined, 50]) {
+    const clock = new Clock()
+    const [a, b, former] = [ann, bob, eve].map((who) => hostOf(clock, who, { key: old, ...slowMs && { slowMs } })) as [
+      Host,
+      Host,
+      Host
+    ]
+    const ends: unknown[] = []
+    for (const peer of [b, former])
+      join(a.createStream({ onEnd: (error) => ends.push(error?.code) }), peer.createStream({ onEnd() {} }))
+    clock.run(20)
+    for (const key of [[old, fresh], fresh] as const) {
+      for (const host of [a, b]) host.rekey(key)
+      clock.run(1_000)
+    }
+    a.counter('n').increment()
+    clock.run(1_000)
+    t.deepEqual([b.counter('n').value, former.counter('n').value, ends], [1, 0, ['ERR_KEY']])
+  }
   t.end()
 })
 
