@@ -170,7 +170,7 @@ for (const isSigned of [false, true]) {
     const keys = new Map([['ann', await createKeys()], ['bob', await createKeys()], ['pub', await createKeys()]])
     const kinds = isSigned ? [slidingWindow] : [slidingWindow, distinct, expiringCounter]
     const signer = async (host: string) => signed({ keys: keys.get(host) as never, follow: 'all' })
-    const { world, ann, bob } = await trio((host) => async () => ({ kinds, signed: isSigned ? await signer(host) : undefined }))
+    const { world, ann, bob } = await trio((host) => async () => ({ kinds, ...isSigned && { signed: await signer(host) } }))
     await bob.use(() => {})
     await ann.use((store) => {
       for (const name of ['score/a', 'score/b', 'gone']) store.counter(name).increment(name.length)

@@ -2,6 +2,7 @@
  * Creates the store of a peer, on the journal of its identity.
  */
 import { limits } from '../../base/limits.js'
+import { checkValues, guardCall } from '../../base/option-rules.js'
 import type { Authorize } from '../../host/core/authorize.js'
 import { createStore, type Store } from '../../host/store/store.js'
 import { openJournal } from '../../journal/open.js'
@@ -27,7 +28,9 @@ const folderBytes = 16
  * A folder's journal belongs to the first identity that used it. Each later one gets a folder inside
  * it, because people restore an identity by replacing the secret of a first start.
  */
-export async function openStore(me: Signed, config: Config, { journal: place, authorize, ...more }: Options): Promise<Store> {
+export async function openStore(me: Signed, config: Config, options: Options): Promise<Store> {
+  checkValues(options, { authorize: guardCall })
+  const { journal: place, authorize, ...more } = options
   const pingMs = more.pingMs ?? more.limits?.pingMs ?? Math.min(limits.pingMs, Math.ceil(silenceMsOf(config) / 3))
   const create = (journal: Journal | undefined): Store =>
     createStore({ ...more, pingMs, journal, signed: me, authorize: boundToHandshake(authorize) })

@@ -2,7 +2,6 @@
  * Chooses the core of a store, bus or flood: a shared one (the option `gossip`), or its own.
  */
 import type { Core } from './core.js'
-import { checkOwnGroup } from './group-part.js'
 import { checkOptions, hasCalls, type Rule, type Rules } from '../../base/option-rules.js'
 
 // A plain union would let the compiler accept a mixture, such as `{ gossip, host }`.
@@ -28,7 +27,6 @@ export function sharedCoreOf(options: object, { name, own, shared }: Factory<obj
   const gossip = (options as { gossip?: Core } | null)?.gossip
   if (gossip === undefined) {
     checkOptions(options, { ...own, gossip: null }, name)
-    checkOwnGroup(options)
     return undefined
   }
   // `OwnOrShared` allows `{ gossip, host: undefined }`, so ignore such undefined options.

@@ -2,7 +2,8 @@
  * Creates the stores and nodes of pages and workers.
  */
 import { checkOptions } from '../../base/option-rules.js'
-import { checkOwnGroup, refuseGroup } from '../../host/core/group-part.js'
+import { refuseGroup } from '../../host/core/group-part.js'
+import { withoutUnsetKey } from '../../host/core/options.js'
 import { misuse } from '../../base/errors.js'
 import type { Schema } from '../../base/schema.js'
 import type { AnyEvents } from '../../host/bus/bus.js'
@@ -38,7 +39,6 @@ export type FullNodeOptions = Omit<NodeOptions, 'listen' | keyof PageOptions> & 
  */
 export function createStore<S extends Schema = Schema>(options: BrowserStoreOptions = {}): BasicStore<S> {
   checkOptions(options, storeRules(), 'createStore')
-  checkOwnGroup(options)
   return createSmallStore(...splitParts(options))
 }
 
@@ -58,7 +58,7 @@ export function createStore<S extends Schema = Schema>(options: BrowserStoreOpti
  */
 export function createNode<S extends Schema = Schema>(options: BrowserNodeOptions = {}): SmallNode<S> {
   checkNodeOptions(options, 'createNode')
-  const { connect, ...own } = options
+  const { connect, ...own } = withoutUnsetKey(options)
   return nodeOf(createStore<S>(own), connect)
 }
 
@@ -86,7 +86,7 @@ export function createTab<S extends Schema = Schema>(worker: () => Port, options
   }
   refuseGroup(options, 'a node')
   let aheadMs = 0
-  const store = createStore<S>({ ...options, now: options.now ?? (() => Date.now() + aheadMs) })
+  const store = createStore<S>({ ...withoutUnsetKey(options), now: options.now ?? (() => Date.now() + aheadMs) })
   let wakeWorker = (): void => {}
   const dial = async (): Promise<Connection> => {
     const port = worker()

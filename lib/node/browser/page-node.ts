@@ -1,7 +1,7 @@
 /**
  * Defines the options of a page's store and small node, and the steps that their factories share.
  */
-import { checkOptions, type Rules } from '../../base/option-rules.js'
+import { anyGuard, checkOptions, type Rules } from '../../base/option-rules.js'
 import type { Schema } from '../../base/schema.js'
 import { realTime } from '../../base/time.js'
 import { watchWakes } from '../../base/wake-from-sleep.js'
@@ -49,7 +49,7 @@ export function storeRules(): Rules<BrowserStoreOptions> {
 
 /** @throws GossipError `ERR_OPTION` */
 export function checkNodeOptions(options: BrowserNodeOptions, caller: string): void {
-  checkOptions(options, { ...storeRules(), connect: null }, caller)
+  checkOptions(options, { ...storeRules(), key: anyGuard, connect: null }, caller)
   refuseGroup(options, 'a node')
 }
 

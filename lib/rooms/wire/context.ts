@@ -1,9 +1,7 @@
 /**
  * Defines what the streams of a host share, and how they call the user's `allow` and `want`.
  */
-import { misuse } from '../../base/errors.js'
-import { hasCalls } from '../../base/option-rules.js'
-import { ignore } from '../../base/pull.js'
+import { isGranted } from '../../base/grants.js'
 import type { RoomRule } from '../options.js'
 import type { RoomCache } from '../room-cache.js'
 import type { RoomContext } from '../room.js'
@@ -37,12 +35,7 @@ export function testOf(option: 'allow' | 'want', rule: RoomRule | undefined, con
   let reportedAt = -Infinity
   return (name) => {
     try {
-      const answer: unknown = rule(name)
-      if (!hasCalls(answer, ['then'])) return Boolean(answer)
-      Promise.resolve(answer).catch(ignore)
-      throw misuse(
-        `${option} returned a promise, which counts as a refusal. It must return true or false, so look the user up before you create the stream`
-      )
+      return isGranted(option, rule(name))
     } catch (error) {
       const now = context.time.now()
       if (now < reportedAt + quietMs) return false

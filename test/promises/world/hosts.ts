@@ -129,5 +129,7 @@ function hostOf({ sort }: Setting, label: string, all: Rooms[]): Omit<Host, 'cre
 async function optionsOf(setting: Setting, label: string, role: Role, given: HostOptions, room: string): Promise<RoomOptions> {
   const { authorize, expect, limits, stamps } = given
   const options = { ...await setting.time.holdFor(modes[setting.sort.mode].optionsOf(label, role, room)), expect, stamps }
-  return room === setting.rooms.at(-1) ? { ...options, authorize, limits: { ...options.limits, ...limits } } : options
+  return room === setting.rooms.at(-1)
+    ? { ...options, ...authorize && { authorize }, limits: { ...options.limits, ...limits } }
+    : options
 }

@@ -53,7 +53,7 @@ test('keeps exact counts when a sharded fleet grows, loses a process and shrinks
 test('keeps a room at its former owner when the new one would get only a part', { skip }, async (t) => {
   const sharded = await ShardedFleet.create(t, ['a'])
   const { fleet } = sharded
-  fleet.edit('options: () => ({', "options: (room) => ({ authorize: () => ({ read: () => room !== 'acme/hidden' }),")
+  fleet.edit('options: () => ({', "options: (room) => ({ authorize: () => ({ read: () => room !== 'acme/hidden', write: true }),")
   await sharded.start('a')
   const user = await User.create(t, 'ann', ['acme'], sharded.addressOf)
   for (const room of ['acme/small', 'acme/hidden']) await user.visit(room, {})
