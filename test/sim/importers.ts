@@ -76,7 +76,7 @@ class Importers {
     const exported = new Export(replicaOf(host.store), {})
     void exported['publish']()
     const lines: string[] = []
-    exported['next']((text) => lines.push(...(text ?? '').split('\n')))
+    exported['next']((text) => lines.push(...(text ?? '').split('\n')), () => {})
     const imported = new Import(replicaOf(to.store), {}, () => Promise.resolve())
     for (const line of lines) void imported['line'](isOlder ? line.replace(/,"(starts|was)":.*/, '}') : line)
     return `exports${isOlder ? ' without timelines' : ''} to ${to.name}`

@@ -82,7 +82,7 @@ test("shows a new element in a second store's set to a listener of the first sto
 test('refuses the writes of a store, bus or flood that is created on a closed core', async (t) => {
   const gossip = createGossip({ host: 'site' })
   await gossip.close()
-  t.match(thrown(() => createStore({ gossip }).counter('calls').increment()), /ERR_CLOSED/)
-  t.match(thrown(() => createBus({ gossip }).emit('news', 1)), /ERR_CLOSED/)
-  t.match(thrown(() => createFlood({ gossip }).append(1)), /ERR_CLOSED/)
+  t.equal(thrown(() => createStore({ gossip }).counter('calls').increment()), 'ERR_CLOSED')
+  t.equal(thrown(() => createBus({ gossip }).emit('news', 1)), 'ERR_CLOSED')
+  t.equal(thrown(() => createFlood({ gossip }).append(1)), 'ERR_CLOSED')
 })

@@ -286,7 +286,7 @@ test("keeps a register's value when its check gives anything falsy for a new one
   store.register('motd').write('good')
   for (const answer of [false, null, undefined, 0, '']) {
     const check = (value: unknown): value is string => (value === 'good' || answer) as boolean
-    t.match(thrown(() => store.register('motd', { check }).write('bad')), /ERR_OPTION/)
+    t.equal(thrown(() => store.register('motd', { check }).write('bad')), 'ERR_OPTION')
   }
   t.equal(store.register('motd').value, 'good')
   t.end()
