@@ -138,6 +138,33 @@ export const followStories = {
       equal(phone.names().length, 2)
     }
   },
+  'claims no dropped post when it has blocked and followed its author during a full pass'(): void {
+    const [clock, id] = [new Clock(), `${ann.id}/a~1`]
+    const [phone, pub] = [hostOf(clock, bob), hostOf(clock, carl, { limits: { roundMs: 200, batchBytes: 100 } })]
+    const postOf = (seq: number): Sealed => seal(ann, id, 'counter', [{ seq, name: `post/${seq}`, body: 1 }])
+    const write = (prefix: string): void => {
+      for (let i = 0; i < 20; i += 1) pub.counter(`${prefix}/${i}`.padEnd(100)).increment()
+    }
+    // The line from the pub carries a frame in 50 ms.
+    const [near, far] = [pub.createStream(), phone.createStream()]
+    near.sink(far.source)
+    far.sink((abort, cb) => near.source(abort, (end, frame) => void clock.after(50, () => cb(end, frame))))
+    clock.run(1_000)
+    write('before')
+    give(clock, pub, [postOf(1)])
+    clock.run(500)
+    pub.me.block(ann.id)
+    clock.run(200)
+    pub.me.follow(ann.id)
+    write('after')
+    give(clock, phone, [postOf(2)])
+    clock.run(6_000)
+    far.source(true, () => {})
+    const other = hostOf(clock, eve)
+    give(clock, other, [postOf(1)])
+    meet(clock, other, phone)
+    equal(phone.names('post').length, 2)
+  },
   'acknowledges superseded changes when it has blocked and followed their identity'(): void {
     const clock = new Clock()
     const [hers, his] = [count(count(hostOf(clock, ann), 1), 1), hostOf(clock, bob)]
