@@ -117,3 +117,17 @@ test('replays an event that outlived a later one', (t) => {
   t.deepEqual(heard, [1])
   t.end()
 })
+
+test('delivers an event when bufferTimeout is the largest safe integer', (t) => {
+  const clock = new Clock()
+  const options = { time: clock, now: clock.date, bufferTimeout: Number.MAX_SAFE_INTEGER }
+  const [alpha, beta] = [createBus({ host: 'alpha', ...options }), createBus({ host: 'beta', ...options })]
+  const heard: unknown[] = []
+  beta.on('order', (id) => void heard.push(id))
+  link(alpha, beta)
+  clock.run(500)
+  alpha.emit('order', 1)
+  clock.run(500)
+  t.deepEqual(heard, [1])
+  t.end()
+})

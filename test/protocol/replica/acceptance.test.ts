@@ -16,12 +16,14 @@ const register = (name: string, value: string, aheadMs = 0): object => ({
   c: [[(Math.floor(new Clock().date()) + aheadMs) * 1_024, value]]
 })
 const unknown = (name: string, body: string): object => ({ k: 'later', n: [name], c: [body] })
+const quote = { k: '-counter', n: ['a'], p: ['hand~1'], c: [[1, 0]] }
 const large = 'x'.repeat(4_000)
 
 const cases: Case[] = [
   ['name', 'a name is one byte too long', { nameBytesMax: 4 }, counter('éé'), counter('ééx')],
   ['name', 'a name is empty', {}, counter('a'), counter('')],
   ['part', 'an element is one byte too long', { partBytesMax: 4 }, element('abc'), element('abcd')],
+  ['part', "a long element looks like an author's id", { partBytesMax: 4 }, quote, element('hand~1')],
   ['body', 'a count is negative', {}, counter('a', [1, 0]), counter('b', [-1, 0])],
   ['skew', 'a stamp is too far ahead', { skewMsMax: 5_000 }, register('a', '', 4_900), register('b', '', 6_000)],
   ['elements', 'a set is full', { elementsMax: 1 }, element('a'), element('b')],
