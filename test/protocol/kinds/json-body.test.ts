@@ -45,7 +45,14 @@ test('takes the largest register and a large clear when a page has neither kind'
   const server = storeAt(clock, 'server', { limits })
   server.register('long').write('x'.repeat(98))
   server.register('deep').write([[[1]]])
-  const adds = Array.from({ length: 20 }, (_, i) => ({ s: [i, `page${i}~1`], k: 'set', q: [1], n: ['s'], p: [`=${i}`], c: [[1, {}]] }))
+  const adds = Array.from({ length: 20 }, (_, i) => ({
+    s: [i, `page${i}~1`],
+    k: 'set',
+    q: [1],
+    n: ['s'],
+    p: [`=${i}`],
+    c: [[1, {}]]
+  }))
   new FakePeer(server.createStream()).hello().say(adds)
   clock.run(100)
   server.set('s').clear()
