@@ -133,18 +133,20 @@ export class HostLog extends BaseLog {
         : `peers hold changes of ${before} that the journal lacks. ${budgetHint}`
       this.say('life', { author, before }, `continues as the new author ${author}: ${why}`)
     })
-    store.on('undelivered', (hosts) => {
-      // A failing journal gets one more attempt after this event.
-      const isKept = journalOf(node.core)?.failure === null
-      const fate = isKept
-        ? 'The journal has it: start this host again before you remove its folder'
-        : 'What no other host has is lost'
-      this.say(
-        'undelivered',
-        { hosts },
-        `${listed(hosts)} ${hosts.length === 1 ? 'has' : 'have'} not confirmed all that was written here. ${fate}`
-      )
-    })
+    // A listener would accept the loss of a host without a journal, which must exit with 1.
+    if (journalOf(node.core) !== null)
+      store.on('undelivered', (hosts) => {
+        // A failing journal gets one more attempt after this event.
+        const isKept = journalOf(node.core)?.failure === null
+        const fate = isKept
+          ? 'The journal has it: start this host again before you remove its folder'
+          : 'What no other host has is lost'
+        this.say(
+          'undelivered',
+          { hosts },
+          `${listed(hosts)} ${hosts.length === 1 ? 'has' : 'have'} not confirmed all that was written here. ${fate}`
+        )
+      })
     store.on('impostor', ({ author, peer }) => {
       this.once(
         peer.host,

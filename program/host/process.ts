@@ -39,8 +39,10 @@ export function logWarnings(log: BaseLog): void {
   })
 }
 
-/** Rewords a journal error at closing, so that it says what is lost. */
+/** Rewords an error at closing for an operator, so that it says what is lost. */
 export function lossOf(error: unknown): unknown {
+  if (isGossipError(error) && error.code === 'ERR_UNSENT')
+    return new Failure('no other host has confirmed the last writes, so they may be lost. To keep such writes, use --journal.')
   if (!isGossipError(error) || error.code !== 'ERR_DISK') return error
   return new Failure(
     `the journal lacks the last writes: ${messageOf(error.cause ?? error)}. They are lost, unless a peer has them.`
