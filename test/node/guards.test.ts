@@ -257,3 +257,22 @@ test('keeps the write of a client, and says what to change, while its rights are
     t.deepEqual([before, server.counter('x'), [...new Set(events)]], [0, 1, ['backoff ERR_RIGHT']], codeOf(errors[0]))
   }
 })
+
+test('turns away a client that writes outside a filter for reads without write, so that it keeps that write', async (t) => {
+  let rights: Rights = { read: ({ name }) => name.startsWith('results/') }
+  const { world, server, page: { client, events } } = await sceneOf({ authorize: () => rights })
+  const errors: unknown[] = []
+  server.node.store.on('error', (error) => errors.push(error))
+  client.counter('results/views').increment()
+  client.counter('_server/calls').increment()
+  await world.run(2 * second)
+  t.deepEqual([server.counter('results/views'), events.splice(0), errors], [1, ['refused _server/calls ERR_RIGHT'], []])
+  client.counter('ballots').increment()
+  client.counter('results/views').increment()
+  await world.run(2 * second)
+  t.equal(server.counter('ballots'), 0)
+  t.match(String(errors[0]), /add write: true/)
+  rights = { ...rights, write: true }
+  await world.run(30 * second)
+  t.deepEqual([server.counter('ballots'), server.counter('results/views'), [...new Set(events)]], [1, 2, ['backoff ERR_RIGHT']])
+})
