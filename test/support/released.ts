@@ -36,7 +36,8 @@ const commits = {
   '0.13.0': 'cf69f444',
   '0.14.0': '790ccd80',
   '0.15.0': 'bb615697',
-  '0.16.0': '94cced47'
+  '0.16.0': '94cced47',
+  '0.17.0': 'f5a11114'
 }
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
