@@ -72,9 +72,9 @@ test('expects a named host that is no member when --expect comes with --expect-a
 })
 
 test('refuses to advertise an address with a token', async (t) => {
-  const { code, out, err } = await run(['host', '--host', 'a1', '--advertise', 'ws://127.0.0.1:9/gossip?token=sesame'])
+  const { code, out, err } = await run(['host', '--host', 'a1', '--advertise', 'ws://127.0.0.1:9/gossip?invitation=sesame'])
   t.deepEqual(
-    [code, /advertise takes no token or password, because every peer and page sees it/.test(err), /sesame/.test(out + err)],
+    [code, /advertise takes no user, password or query/.test(err), /sesame/.test(out + err)],
     [2, true, false]
   )
 })
