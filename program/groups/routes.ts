@@ -9,9 +9,11 @@ import { rowsMax } from '../common/limits.js'
 import { version } from '../common/version.js'
 import type { Expiry } from '../host/certificates.js'
 import { atPath, Refusal, type Answer, type Request, type Route } from '../http/answer.js'
+import { internalParameters } from '../http/api/table.js'
 import { Query } from '../http/query.js'
 import { assetRoute } from '../http/routes/assets.js'
 import { probeRoute } from '../http/routes/probes.js'
+import { refuseUnused } from '../http/unused-parameters.js'
 import type { PubGroups } from './pub-groups.js'
 import type { InboundConnections } from './inbound.js'
 import { metricsRoute } from './metrics.js'
@@ -64,7 +66,8 @@ async function statsOf(groups: PubGroups): Promise<Answer> {
 }
 
 async function roomsOf(groups: PubGroups, request: Request): Promise<Answer> {
-  const query = new Query(request.query, ['search', 'limit'])
+  await refuseUnused(request)
+  const query = new Query(request.query, internalParameters.get('rooms') ?? [])
   const search = (query.text('search') ?? '').trim().toLowerCase()
   const limit = query.whole('limit', 100, rowsMax)
   const hidesNames = !request.isOperator()

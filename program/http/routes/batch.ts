@@ -56,7 +56,7 @@ function countsOf(given: unknown): Map<string, number> {
   }
   const counts = new Map<string, number>()
   for (const pair of given as unknown[]) {
-    if (!Array.isArray(pair)) throw wrongField('a count', 'a pair of a name and a whole number', pair)
+    if (!Array.isArray(pair) || pair.length > 2) throw wrongField('a count', 'a pair of a name and a whole number', pair)
     const [name, by] = pair as unknown[]
     if (typeof name !== 'string') throw wrongField('the name of a count', 'a string', name)
     if (!Number.isSafeInteger(by)) throw wrongField(`the count of ${shown(name)}`, 'a whole number', by)

@@ -37,6 +37,7 @@ test('carries groups over TCP and WebSocket through a kill, and shows nothing of
   await Promise.all([ann.connection.ready(), cy.connection.ready()])
   const busy = await read<RoomsAnswer>(first.port, '/rooms?search=family')
   t.deepEqual(busy.rows.map(({ name, label, peers }) => [name, label, peers]), [[family.group.room, '<b>Family</b>', 1]])
+  t.match((await ask(first.port, '/rooms?serach=family')).body, /did you mean search/)
   await cy.rooms.close()
   first.pub.signal('SIGKILL')
   await first.pub.end
