@@ -1,8 +1,9 @@
 /**
- * Sends odd messages (test/support/odd-values.ts) to hosts of the program, and then runs all that
- * prints what peers have sent: the log, the commands and the HTTP routes.
+ * Sends odd messages and HTTP bodies (test/support/odd-values.ts) to hosts of the program, and then
+ * runs all that prints what they have sent: the log, the commands and the HTTP routes.
  */
 import { writeFileSync } from 'node:fs'
+import { Agent } from 'node:http'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
@@ -11,10 +12,10 @@ import { subprotocol } from '../../lib/protocol/wire/client-messages.js'
 import { net } from '../signed/hosts.js'
 import { program, run, says } from '../support/built.js'
 import { until } from '../support/deadline.js'
-import { replay } from '../support/odd-values.js'
+import { filled, replay, variantsOf } from '../support/odd-values.js'
 import { clientVisits, groupsOf, peerVisits, Visitor, type Visit } from '../support/odd-visitors.js'
 import { Program } from '../support/program.js'
-import { ask, served } from '../support/requests.js'
+import { ask, post, served } from '../support/requests.js'
 import { scratchFolder } from '../support/scratch.js'
 import { slow } from '../support/slow.js'
 
@@ -60,6 +61,45 @@ async function play(t: Test, visits: Visit[], dial: Dial): Promise<void> {
   t.ok(count > visits.length / 10, `${count} of ${visits.length} visits are served to their end`)
 }
 
+/** Returns valid bodies for each route that writes. Together they have every field. */
+function bodiesAt(expire: number): Record<string, object[]> {
+  const once = { once: '$once', onceMs: 60_000 }
+  return {
+    '/counters/c': [{ increment: 1, expire, ...once }, { decrement: 1 }],
+    '/counters/c?numbers=bigint': [{ increment: '1' }],
+    '/registers/r': [{ value: { a: 1 }, expire }, { clear: true }],
+    '/sets/s': [{ clear: true, delete: ['a'], add: ['b'], expire }],
+    '/budgets/b': [{ grant: 1, expire, ...once }, { grant: 1, peers: 1 }, { reclaim: true }],
+    '/budgets/funded': [{ spend: 1, waitMs: 1 }, { spend: 1, waitMs: 1, ...once }],
+    '/windows/w': [{ add: 1, max: 100 }],
+    '/distinct/d': [{ add: ['a'], expire }],
+    '/expiring-counters/c': [{ increment: 1, ttlMs: 60_000, ...once }, { decrement: 1, ttlMs: 60_000 }, { clear: true }],
+    '/expiring-registers/r': [{ value: { a: 1 }, ttlMs: 60_000 }, { clear: true }],
+    '/batch': [{ counts: [['n', 1]], position: { name: '$once', before: null, after: 1 } }],
+    '/bus/e': [{ args: [{ a: 1 }], settleMs: 1, ...once }],
+    '/members': [{ remove: 'gone' }]
+  }
+}
+
+/** Posts the variants of each body. */
+async function postBodies(t: Test, port: number): Promise<void> {
+  const agent = new Agent({ keepAlive: true, maxSockets: 8 })
+  t.teardown(() => agent.destroy())
+  await post(port, '/budgets/funded', { grant: 1_000 })
+  const headers = { 'content-type': 'application/json' }
+  const answers = await Promise.all(
+    Object.entries(bodiesAt(Date.now() + 600_000)).flatMap(([path, bodies]) =>
+      variantsOf(bodies).map(async (odd, i) => {
+        const body = filled(odd, { once: `${path}/${i}` })
+        return { path, body, status: (await ask(port, path, { method: 'POST', headers, body, agent })).status }
+      })
+    )
+  )
+  t.deepEqual(answers.filter(({ status }) => status === 500), [], 'no body meets a fault')
+  const count = answers.filter(({ status }) => status === 200).length
+  t.ok(count > answers.length / 10, `${count} of ${answers.length} bodies are taken`)
+}
+
 async function start(t: Test, ...flags: string[]): Promise<{ host: Program; watch: Program; httpPort: number; tcpPort: number }> {
   const journal = join(scratchFolder(), 'journal')
   const { host, port } = await served(t, 'target', '--listen', 'tcp://127.0.0.1:0', '--journal', journal, ...limits, ...flags)
@@ -83,8 +123,9 @@ async function inspect(t: Test, { host, watch, httpPort }: Awaited<ReturnType<ty
   t.deepEqual([(await host.end).code, trouble.exec(host.out + host.err)?.[0]], [0, undefined], 'the host')
 }
 
-test(`a host runs on, and prints what it knows, when clients and peers send odd values ${replay}`, slow, async (t) => {
+test(`a host runs on, and prints what it knows, when callers, clients and peers send odd values ${replay}`, slow, async (t) => {
   const started = await start(t, '--http-write', ...['sets', 'expire', 'delete'].flatMap((right) => ['--client-right', right]))
+  await postBodies(t, started.httpPort)
   await play(t, clientVisits(Date.now()), asClient(started.httpPort))
   await play(t, peerVisits('node', Date.now()), overTcp(started.tcpPort))
   await inspect(t, started, ['members', 'stats'])
