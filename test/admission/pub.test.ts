@@ -4,11 +4,11 @@
 import { inspect } from 'node:util'
 import test from 'tape'
 import { createToken, tokenIn } from '../../lib/admission/token.js'
-import { createSecret } from '../../lib/entries/private.js'
+import { createSecret, pubOptions } from '../../lib/entries/private.js'
 import { eventually } from '../support/deadline.js'
 import { warningsIn } from '../support/warnings.js'
 import { admissionsInMemory } from './memory.js'
-import { newKeys, outcomeOf, Town } from './town.js'
+import { join, newKeys, outcomeOf, Town } from './town.js'
 
 const story = (name: string, run: Parameters<typeof Town.play>[0]): void => void test(name, Town.play(run))
 
@@ -92,6 +92,24 @@ story('admits only moves, and a tenth more, when the pub has reached its own bou
   t.deepEqual(await Promise.all([a, b, c].map(({ ticket }) => outcomeOf(ann.admit(ticket)))), ['done', 'done', 'full'])
   await ann.replace(a.room, c.ticket, 'move')
   t.equal(await outcomeOf(ann.replace(b.room, d.ticket, 'move')), 'full')
+})
+
+story("refuses what a ticket's holder writes in clear, and goes on serving the members", async (t, town) => {
+  const [[a], pub] = [await newKeys(), await town.pub()]
+  const [ann, bob] = [await town.owner(pub, 'ann'), await town.member(pub.createStream())]
+  await ann.admit(a.ticket)
+  const eve = await town.rooms(() => pubOptions(a.ticket))
+  join(eve.createStream({ want: true, onEnd: () => {} }), pub.createStream())
+  const store = await eve.open(a.room)
+  const refused = new Promise((resolve) => store.on('refused', ({ code }) => resolve(code)))
+  store.set('tags').add('a')
+  t.equal(await Promise.race([refused, store.settled()]), 'right')
+  const [written, seen] = [await ann.rooms.open(a.room), await bob.rooms.open(a.room)]
+  written.counter('n').increment()
+  await eventually(() => seen.counter('n').value === 1)
+  await ann.end(a.room)
+  await town.pass(10_000)
+  t.deepEqual(town.errors, [])
 })
 
 story("applies a change of an owner's bytes to a running room, and deletes nothing", async (t, town) => {

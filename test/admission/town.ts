@@ -1,33 +1,35 @@
 /**
- * Runs pubs and members in virtual time. A member writes in clear with its ticket, so that tests can
- * read a pub's rooms.
+ * Runs pubs and members in virtual time.
  */
-import { randomBytes } from 'node:crypto'
 import { MemoryLevel } from 'memory-level'
 import type { Test } from 'tape'
 import { createPub, type CreatePubOptions, type Pub } from '../../lib/entries/pub.js'
 import { refusalOf } from '../../lib/admission/messages.js'
 import { PubRequests } from '../../lib/admission/requests.js'
 import type { GossipError } from '../../lib/base/errors.js'
-import { pubOptions, roomOf } from '../../lib/entries/private.js'
+import { createSecret, openGroup, type Group } from '../../lib/entries/private.js'
 import { doubleline } from '../../lib/protocol/wire/codec.js'
-import { createRooms, journalsInLevel, type RoomsStream } from '../../lib/entries/rooms.js'
+import { createRooms, journalsInLevel, type RoomOptions, type RoomsStream } from '../../lib/entries/rooms.js'
 import { Clock } from '../support/clock.js'
 import { deadlineMs } from '../support/deadline.js'
 import { admissionsInMemory } from './memory.js'
 
 export type Key = { room: string; ticket: string }
 
-const tickets = new Map<string, string>()
+const groups = new Map<string, Group>()
 
 /** Hashes take real time, during which virtual time runs on. */
 const limits = { timeoutMs: 1e9, helloMs: 1e9 }
 
 export async function newKey(): Promise<Key> {
-  const ticket = `ticket1-${randomBytes(32).toString('base64url')}`
-  const room = await roomOf(ticket)
-  tickets.set(room, ticket)
-  return { room, ticket }
+  const group = await openGroup(await createSecret())
+  groups.set(group.room, group)
+  return { room: group.room, ticket: group.ticket }
+}
+
+function memberOptions(room: string): RoomOptions {
+  const group = groups.get(room)
+  return group === undefined ? {} : { group }
 }
 
 export function newKeys(): Promise<[Key, Key, Key, Key, Key]> {
@@ -66,12 +68,9 @@ export class Town {
     return pub
   }
 
-  async rooms() {
-    const rooms = await createRooms({
-      ...this.#basics(`m${++this.#members}`),
-      options: (room) => (tickets.has(room) ? pubOptions(tickets.get(room)) : {})
-    })
-    return rooms.on('forbidden', () => {}).on('stalled', () => {})
+  async rooms(options = memberOptions) {
+    const rooms = await createRooms({ ...this.#basics(`m${++this.#members}`), options })
+    return rooms.on('forbidden', () => {}).on('stalled', () => {}).on('filling', () => {})
   }
 
   /** Connects a new member to the other end of a stream. */
