@@ -65,5 +65,6 @@ function watchPlaces(port: Port): Places {
     const place = placeOf(name, places.naming)
     if (place !== null) places.rosters.get(place)?.take(name)
   })
+  port.hidden.watch(() => places.rosters.values().forEach((roster) => roster.markStale()))
   return places
 }

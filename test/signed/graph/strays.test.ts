@@ -7,6 +7,7 @@ import { link, createStore, type Store } from '../../../index.js'
 import { createClient } from '../../../lib/entries/client.js'
 import { slidingWindow } from '../../../lib/entries/kinds.js'
 import { createNode } from '../../../lib/entries/node.js'
+import { presence } from '../../../lib/entries/records.js'
 import { followGraph, signed } from '../../../lib/entries/signed.js'
 import { eventually } from '../../support/deadline.js'
 import { listening } from '../../support/nodes.js'
@@ -88,6 +89,18 @@ test("resets, overwrites and removes what it sees, and keeps a stray's own names
   ])
   t.deepEqual([store.register('topic').write('ann').value, store.register('topic').clear().value], ['ann', 'bob'])
   t.deepEqual([store.counter('votes of eve').exists, store.register(`${eve.id}/photo`).value], [false, 5])
+  t.end()
+})
+
+test("tells a presence's subscriber when a visitor becomes a stray, and is followed again", (t) => {
+  const { world, anns: { store, graph } } = circle((one, name) => void presence(one, 'here/').here(name))
+  const [here, heard] = [presence(store, 'here/'), [] as number[]]
+  here.subscribe(() => heard.push(here.value.length))
+  for (const call of ['unfollow', 'follow'] as const) {
+    graph[call](eve.id)
+    world.clock.run(100)
+  }
+  t.deepEqual(heard, [1, 2])
   t.end()
 })
 
