@@ -6,13 +6,16 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import test, { type Test } from 'tape'
 import { budget, distinct, slidingWindow } from '../../lib/entries/kinds.js'
-import { createRooms } from '../../lib/entries/rooms.js'
+import { createPub } from '../../lib/entries/pub.js'
+import { createRooms, type RoomsStream } from '../../lib/entries/rooms.js'
 import { signed } from '../../lib/entries/signed.js'
 import { doubleline } from '../../lib/entries/codec.js'
 import { Shelf } from '../../lib/sim/journal.js'
+import { admissionsInMemory } from '../admission/memory.js'
+import { newKeys } from '../admission/town.js'
 import { ann, net } from '../signed/hosts.js'
 import { replay, variantsOf } from '../support/odd-values.js'
-import { clientVisits, groupsOf, peerMessages, peerVisits, Visitor, type Visit } from '../support/odd-visitors.js'
+import { clientVisits, groupsOf, memberVisits, peerMessages, peerVisits, Visitor, type Visit } from '../support/odd-visitors.js'
 import { slow } from '../support/slow.js'
 import { warningsIn } from '../support/warnings.js'
 import { connectionOf, type End } from './wire.js'
@@ -100,8 +103,8 @@ test(`a signed node serves on when peers send odd values ${replay}`, slow, (t) =
   return playAtNode(t, optionsOf, (now) => peerVisits('signed', now))
 })
 
-test(`rooms serve on when peers send odd values ${replay}`, slow, async (t) => {
-  const world = worldOf()
+/** The options that rooms and pubs need in a world. */
+function basicsIn(world: World) {
   const shelves = new Map<string, Shelf>()
   const open = async (room: string) => {
     const shelf = shelves.get(room) ?? new Shelf(world.chance)
@@ -109,22 +112,48 @@ test(`rooms serve on when peers send odd values ${replay}`, slow, async (t) => {
     return shelf.open(world.clock)
   }
   const journal = { open, remove: async (room: string) => void shelves.delete(room) }
+  return { host: 'target', time: world.clock, now: world.date, journal }
+}
+
+function dialStream(world: World, stream: RoomsStream): End {
+  const [near, far] = world.wire()
+  const connection = connectionOf(far)
+  stream.sink(doubleline.parse()(connection.source))
+  connection.sink(doubleline.stringify()(stream.source))
+  return near
+}
+
+test(`rooms serve on when peers send odd values ${replay}`, slow, async (t) => {
+  const world = worldOf()
   const starting = createRooms({
-    host: 'target',
-    time: world.clock,
-    now: world.date,
-    journal,
+    ...basicsIn(world),
     options: () => ({ kinds: [distinct, slidingWindow], authorize, limits })
   })
   await world.run(100)
   const rooms = (await starting).on('refused', () => {})
-  await play(t, world, peerVisits('rooms', world.date()), () => {
-    const [near, far] = world.wire()
-    const [connection, stream] = [connectionOf(far), rooms.createStream({ allow: () => true, onEnd: () => {} })]
-    stream.sink(doubleline.parse()(connection.source))
-    connection.sink(doubleline.stringify()(stream.source))
-    return near
-  })
+  const dial = (): End => dialStream(world, rooms.createStream({ allow: () => true, onEnd: () => {} }))
+  await play(t, world, peerVisits('rooms', world.date()), dial)
+})
+
+test(`a pub of groups serves on when members send odd values ${replay}`, slow, async (t) => {
+  const [world, [listed, a, b, c, d]] = [worldOf(), await newKeys()]
+  const tickets = (room: string) => (room === listed.room ? listed.ticket : undefined)
+  const starting = createPub({ ...basicsIn(world), admissions: admissionsInMemory(), tickets, storeLimits: limits })
+  await world.run(100)
+  const pub = await starting
+  pub.rooms.on('refused', () => {})
+  const token = await pub.issueToken('ann')
+  const requests = [
+    ['admit', a.ticket],
+    ['check', a.room, a.room],
+    ['move', a.room, b.ticket],
+    ['release', a.room],
+    ['renew', b.room, c.ticket],
+    ['replay', [c.ticket, d.ticket]],
+    ['end', c.room]
+  ].map((request) => ['ask', 1, token, ...request])
+  const dial = (): End => dialStream(world, pub.createStream({ onEnd: () => {} }))
+  await play(t, world, memberVisits(listed, world.date(), requests), dial)
 })
 
 const topics = {
