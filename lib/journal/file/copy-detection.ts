@@ -9,7 +9,9 @@
  * - On Windows, a file that replaces another can inherit its earlier birth time ("tunneling").
  * - Birth times are compared in milliseconds, because Deno reports no more.
  */
-export function isSameFile(written: string, now: string, platform = process.platform): boolean {
+import { nodeProcess } from '../node-process.js'
+
+export function isSameFile(written: string, now: string, platform = nodeProcess()?.platform): boolean {
   const [[, number, birth = '0'], [, numberNow, birthNow = '0']] = [written.split(':'), now.split(':')]
   if (birth === '0' || birthNow === '0') return number === numberNow
   if (number !== numberNow && platform !== 'linux') return false

@@ -4,17 +4,18 @@
  * The format is that of LevelDB's doc/log_format.md. A log consists of blocks of 32 KiB. A record has
  * a checksum (4 bytes), a length (2) and a type (1), and never crosses the end of a block.
  */
+import { nodeFs, nodeProcess } from '../node-process.js'
 import { rootOf, type LevelDatabase } from './level-journal.js'
 
 const [blockBytes, headBytes] = [32_768, 7]
 
-export type Files = { fs: typeof import('node:fs'); folder: string }
+export type Files = { fs: NonNullable<ReturnType<typeof nodeFs>>; folder: string }
 
 /** Returns null unless the database is a LevelDB in a folder. The `location` of browser-level is a name. */
 export function filesOf(db: LevelDatabase): Files | null {
   const root = rootOf(db)
   if (root?.compactRange === undefined || typeof root.location !== 'string') return null
-  const fs = (globalThis as { process?: Partial<typeof process> }).process?.getBuiltinModule?.('node:fs')
+  const fs = nodeFs()
   return fs === undefined ? null : { fs, folder: root.location }
 }
 
@@ -78,7 +79,7 @@ export class LogFiles {
 /** Windows denies access to a file whose deletion is pending. */
 function ifMissing(error: unknown): undefined {
   const { code } = error as { code?: string }
-  if (code !== 'ENOENT' && !(code === 'EPERM' && process.platform === 'win32')) throw error
+  if (code !== 'ENOENT' && !(code === 'EPERM' && nodeProcess()?.platform === 'win32')) throw error
   return undefined
 }
 
