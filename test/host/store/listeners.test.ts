@@ -151,6 +151,8 @@ async function play(event: keyof StoreEvents, call: (scene: Scene) => unknown, a
     if (isGossipError(error) ? !refusals.has(error.code) : error !== planned) faults.add(String(error))
   }
   a.on('error', recordError)
+  // A close in the middle of all this does lose writes.
+  for (const store of [a, b, c]) store.on('undelivered', () => {})
   let met = 0
   let inside = false
   a.on(event, () => {
