@@ -5,13 +5,14 @@ import { Chance } from '../../lib/sim/chance.js'
 import { Network } from '../../lib/sim/network.js'
 
 const peerNames = ['near', 'far', 'narrow', 'gone']
+const closeMs = 1_000
 
 /** A host of a few peers writes, perhaps in the middle of older traffic, and stops in the same turn; one of its peers no longer answers. */
 export function leavingHost(seed: number): string[] {
   const chance = new Chance(seed)
   const network = new Network({
     seed,
-    hosts: { limits: { haveMs: chance.pick([20, 1_000]), batchBytes: chance.pick([200, 65_536]) } }
+    hosts: { limits: { closeMs, haveMs: chance.pick([20, 1_000]), batchBytes: chance.pick([200, 65_536]) } }
   })
   const leaver = network.add('leaver')
   const streams = (host: string): [object, object] => [
@@ -29,8 +30,10 @@ export function leavingHost(seed: number): string[] {
   })
   const lost = network.link('leaver', 'gone', { streams: streams('gone') })
   let missing: string[] = []
+  let closedAt = Infinity
   leaver.core.on('undelivered', (hosts) => {
     missing = hosts
+    closedAt = network.clock.now()
   })
   const counts = chance.whole(0, 19)
   for (let i = 0; i < counts; i += 1) network.host(chance.pick(['near', 'far'])).store.counter(`before ${i}`).increment()
@@ -38,8 +41,11 @@ export function leavingHost(seed: number): string[] {
   lost.silence(true, true)
   for (let i = 0; i <= counts; i += 1) leaver.store.counter(`last ${i}`).increment()
   leaver.bus.emit('last')
+  const dueAt = network.clock.now() + closeMs
   void leaver.stop()
   network.run(3_000)
+  // Only a write that no peer has confirmed may prolong the close, and the healthy peers confirm at once.
+  if (closedAt > dueAt) return ['the close takes longer than closeMs']
   return peerNames.flatMap((name) => {
     const { store } = network.host(name)
     const holds = store.counter(`last ${counts}`).value === 1 && store.counter('last 0').value === 1
