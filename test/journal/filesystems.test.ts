@@ -20,6 +20,8 @@ const answer = { sync: null as string | null, link: null as string | null }
 const synced: string[] = []
 /** Whether the change time is reported as the birth time, as by Node without `statx`. */
 let lacksBirths = false
+/** Fields that every file reports in place of its own. */
+let forced: Partial<fs.BigIntStats> = {}
 const real = { fsync: fs.fsync, fsyncSync: fs.fsyncSync, linkSync: fs.linkSync, fstatSync: fs.fstatSync }
 
 function refusal(code: string): Error {
@@ -42,7 +44,7 @@ fs.linkSync = (from, to) => {
 fs.fstatSync = ((fd: number, options?: fs.StatOptions) => {
   const stats = real.fstatSync(fd, options)
   if (lacksBirths) Object.assign(stats, { birthtimeMs: stats.ctimeMs }, 'ctimeNs' in stats ? { birthtimeNs: stats.ctimeNs } : {})
-  return stats
+  return 'ctimeNs' in stats ? Object.assign(stats, forced) : stats
 }) as typeof fs.fstatSync
 syncBuiltinESMExports()
 const { createStore } = await import('../../index.js')
@@ -158,3 +160,41 @@ for (
     t.equal(await authorsAfterStart(`${path} copied`), 2)
   })
 }
+
+test('notices a backup that is copied over the file when the device has been renumbered', async (t) => {
+  const path = join(root, 'renumbered')
+  const writeOnce = async (): Promise<string | null> => {
+    const journal = await openJournal(path)
+    const { doubt } = journal
+    await write(journal, [['a', '1']])
+    await close(journal)
+    return doubt
+  }
+  t.teardown(() => void (forced = {}))
+  await writeOnce()
+  const backup = fs.readFileSync(join(path, 'journal'))
+  forced = { dev: 4_711n }
+  t.equal(await writeOnce(), null)
+  fs.writeFileSync(join(path, 'journal'), backup)
+  t.match(String(await writeOnce()), /copy/)
+})
+
+test('trusts a compacted file after a kill when it has the inode of an earlier file, and no birth time', async (t) => {
+  const [path, killed] = [join(root, 'reused'), join(root, 'reused, killed')]
+  t.teardown(() => void (forced = {}))
+  forced = { ino: 1n, birthtimeNs: 0n }
+  const journal = await openJournal(path, { durable: 'sync' })
+  await write(journal, [['a', 'long'.repeat(2_000)]])
+  await close(journal)
+  const compacted = await openJournal(path, { durable: 'sync' })
+  all(compacted)
+  compacted.source = { size: 1, entries: () => [['a', 'short']] }
+  for (const ino of [2n, 1n]) {
+    forced.ino = ino
+    await new Promise((done) => compacted.rewrite(done))
+  }
+  fs.cpSync(path, killed, { recursive: true, filter: (file) => file !== join(path, 'lock') })
+  const next = await openJournal(killed)
+  t.equal(next.doubt, null)
+  await Promise.all([close(next), close(compacted)])
+})
