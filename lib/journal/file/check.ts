@@ -9,9 +9,8 @@ import { splitGeneration } from '../../protocol/wire/generation.js'
 import { withHome } from '../expand-home.js'
 import { Folder } from './folder.js'
 import { holderOf } from './lock.js'
-import { bootOf } from './lock-owner.js'
-import { isCorrupt, scanFile, noFile } from './read-records.js'
-import { SyncedLength } from './synced-length.js'
+import { isDamaged } from './read-only-snapshot.js'
+import { scanFile, noFile } from './read-records.js'
 
 export type Checked = {
   /**
@@ -60,10 +59,9 @@ export async function check(given: string): Promise<Checked> {
     try {
       const contents = new JournalContents()
       const found = scanFile(file ?? noFile, (key, value) => contents.take(key, value))
-      const { head, start, clean, wholeBytes, torn, records } = found
-      const damaged = found.damaged || isCorrupt(found, new SyncedLength(folder).read(head?.file), bootOf())
+      const { start, clean, wholeBytes, torn, records } = found
       return {
-        state: file === null ? 'none' : damaged ? 'damaged' : torn ? 'torn' : 'whole',
+        state: file === null ? 'none' : isDamaged(found, folder) ? 'damaged' : torn ? 'torn' : 'whole',
         bytes: file?.size ?? 0,
         wholeBytes,
         records,

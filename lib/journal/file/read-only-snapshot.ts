@@ -7,7 +7,13 @@ import type { Done, Each, Entry, Journal, Source } from '../../protocol/persiste
 import type { DiskReader } from './disk.js'
 import { Folder } from './folder.js'
 import { holderOf, lockedBy } from './lock.js'
-import { checkFormat, scanFile } from './read-records.js'
+import { checkFormat, isCorrupt, scanFile, type Found } from './read-records.js'
+import { SyncedLength } from './synced-length.js'
+
+/** Whether a scan has found damage, or an end that the folder's note shows to be no torn write. */
+export function isDamaged(found: Found, folder: string): boolean {
+  return found.damaged || isCorrupt(found, new SyncedLength(folder).read(found.head?.file), null)
+}
 
 export class ReadOnlySnapshot implements Journal {
   readonly durable = 'sync'
@@ -23,7 +29,7 @@ export class ReadOnlySnapshot implements Journal {
    * @throws GossipError `ERR_LOCKED` if a running process has the journal open, `ERR_JOURNAL` for a
    * newer format, or `ERR_DISK`.
    */
-  constructor(folder: string) {
+  constructor(private readonly folder: string) {
     const holder = holderOf(folder)
     if (holder !== null) throw lockedBy(folder, holder)
     try {
@@ -36,7 +42,7 @@ export class ReadOnlySnapshot implements Journal {
   }
 
   load(each: Each): void {
-    if (this.file !== null) this.damaged = scanFile(this.file, each).damaged
+    if (this.file !== null) this.damaged = isDamaged(scanFile(this.file, each), this.folder)
   }
 
   write(_: readonly Entry[], done: Done): void {

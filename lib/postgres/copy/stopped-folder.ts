@@ -84,6 +84,7 @@ export class StoppedFolder {
 
   #lossOf(name: string, how: string): GossipError {
     const problem = `the journal of room ${shown(name)}, ${join(this.path, fileOf(name))}, is ${how}; the copy is incomplete`
-    return new GossipError('ERR_JOURNAL', `${problem}. Let its host load that room once, or drop it. Then copy again.`)
+    const remedy = 'Let its host load that room once, and follow the advice of any error; or drop the room'
+    return new GossipError('ERR_JOURNAL', `${problem}. ${remedy}. Then copy again.`)
   }
 }

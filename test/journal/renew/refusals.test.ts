@@ -1,7 +1,7 @@
 /**
  * What `renew` refuses, and that it leaves the given journals and its target as they were.
  */
-import { appendFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { appendFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, truncateSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { createStore, type StoreOptions } from '../../../index.js'
@@ -52,12 +52,14 @@ test('refuses when a host is running, or starts during the renewal', async (t) =
   t.notOk(existsSync(at('new')))
 })
 
-test('refuses a journal when it is missing, damaged or signed', async (t) => {
+test('refuses a journal when it is missing, damaged, cut or signed', async (t) => {
   const at = placeOf()
   for (const name of ['alpha', 'damaged']) await counted(at(name))
   const bytes = readFileSync(join(at('damaged'), 'journal'))
   bytes[bytes.indexOf('calls')] = 0
   writeFileSync(join(at('damaged'), 'journal'), bytes)
+  await withHost(at('cut'), {}, (store) => store.register('text').write('x'.repeat(10_000)))
+  truncateSync(join(at('cut'), 'journal'), 2_000)
   const identity = await signed({ keys: await createKeys(), follow: 'all' })
   const store = createStore({ signed: identity, net: 'shop', journal: await openJournal(at('signed')) })
   store.counter('calls').increment()
@@ -67,6 +69,7 @@ test('refuses a journal when it is missing, damaged or signed', async (t) => {
     missing: 'does not exist',
     empty: 'no journal',
     damaged: 'is damaged',
+    cut: 'is damaged',
     signed: 'is signed'
   })) {
     await refuses(t, { from: [at('alpha'), at(name)], to: at('new') }, new RegExp(`^ERR_JOURNAL.*${message}`))
