@@ -90,6 +90,20 @@ test("rejects when a user's journal throws in syncNow", async (t) => {
   await store.close()
 })
 
+test("rejects when a user's journal writes in batches and has no syncNow", async (t) => {
+  const outcomes = []
+  for (const durable of ['batch', 'sync'] as const) {
+    const store = createStore({
+      host: 'a',
+      journal: Object.assign(new Place({ durable }).open(), { syncNow: undefined as never })
+    })
+    store.counter('n').increment()
+    outcomes.push(await rejected(store.settled({ disk: true })))
+    await store.close()
+  }
+  t.deepEqual(outcomes, ['ERR_OPTION', null])
+})
+
 test('leaves no wait for peers behind when the store has no journal', async (t) => {
   const store = createStore({ host: 'a' })
   store.counter('n').increment()

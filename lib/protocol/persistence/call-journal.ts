@@ -1,8 +1,8 @@
 /**
  * Calls a method of a journal that the user may have written.
  */
-import { reportable } from '../../base/errors.js'
-import type { Done } from './journal.js'
+import { misuse, reportable } from '../../base/errors.js'
+import type { Done, Journal } from './journal.js'
 
 /**
  * Makes sure that `done` hears of a failure, also if the method throws or rejects instead of calling
@@ -31,4 +31,11 @@ export function callJournal(call: (done: Done) => unknown, done: Done): void {
   }
   // Other objects with `then`, such as query builders, would run their statement again.
   if (result instanceof Promise) result.catch(onRejection)
+}
+
+/** Calls `done` once the journal's finished writes are on the disk. */
+export function syncJournal(journal: Journal, done: Done): void {
+  if (journal.syncNow !== undefined) callJournal((onDone) => journal.syncNow?.(onDone), done)
+  else
+    done(journal.durable === 'batch' ? misuse("the journal cannot sync: give it the method syncNow, or durable: 'sync'") : null)
 }

@@ -56,6 +56,10 @@ export class Disk {
           this.doubt = null
           settle()
         }, done),
+      syncNow: (done) => {
+        this.synced = this.log.length
+        done(null)
+      },
       rewrite: (done) =>
         later(() => {
           this.log = [...journal.source?.entries() ?? []]
