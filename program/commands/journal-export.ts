@@ -19,7 +19,8 @@ import { accessOf, createCopy, createLike, type Access } from '../../lib/journal
 import { check } from '../../lib/entries/journal.js'
 import { retryBusy } from '../../lib/journal/file/busy-retry.js'
 import { ReadOnlySnapshot } from '../../lib/journal/file/read-only-snapshot.js'
-import { createStore, type Store } from '../../lib/host/store/store.js'
+import type { Exported, TextSink } from '../../lib/host/store/export.js'
+import { createStore } from '../../lib/host/store/store.js'
 import { escapeBeyondAscii } from '../../lib/protocol/wire/ascii-escape.js'
 import { exits, Failure, messageOf } from '../common/exit-codes.js'
 import { limitsOf } from '../common/flags.js'
@@ -44,9 +45,10 @@ export async function exportJournal(folder: string, flags: ExportFlags): Promise
   const store = createStore({ ...owner, journal, limits: limitsOf(limit) })
   try {
     const onProgress = ({ changes }: { changes: number }): void => terminal.progress(`${figure(changes)} changes`)
+    const exportTo: ExportTo = (sink) => store.exportTo(state === 'damaged' ? neverWhole(sink) : sink, { onProgress })
     const { changes } = output === undefined
-      ? await store.exportTo(keptOpen(process.stdout), { onProgress })
-      : await toFile(store, output, statSync(join(folder, 'journal')), onProgress)
+      ? await exportTo(keptOpen(process.stdout))
+      : await toFile(exportTo, output, statSync(join(folder, 'journal')))
     if (output !== undefined) terminal.note(`${figure(changes)} changes`)
   } finally {
     terminal.clear()
@@ -69,7 +71,17 @@ function snapshotOf(folder: string): ReadOnlySnapshot {
   }
 }
 
-type Sink = { write(text: string, cb: (error?: Error | null) => void): unknown; end(cb: () => void): unknown }
+type Sink = Extract<TextSink, { end: unknown }>
+type ExportTo = (sink: Sink) => Promise<Exported>
+
+/** Takes back the export's last mark, so that an import reports the missing part. */
+function neverWhole(sink: Sink): Sink {
+  return {
+    write: (text, cb) => sink.write(text.replace(/,"whole":true\}\n$/, ',"whole":false}\n'), cb),
+    end: (cb) => sink.end(cb),
+    on: (event, listener) => sink.on?.(event, listener)
+  }
+}
 
 /**
  * Wraps stdout so that the export does not close it. A write error ends the program (main.ts).
@@ -87,17 +99,15 @@ function keptOpen(out: NodeJS.WriteStream): Sink {
   }
 }
 
-type OnProgress = (exported: { changes: number }) => void
-
 /**
  * Exports to a path. A regular file is replaced atomically; a device or pipe is written directly.
  */
-async function toFile(store: Store, path: string, source: Access, onProgress: OnProgress): Promise<{ changes: number }> {
+async function toFile(exportTo: ExportTo, path: string, source: Access): Promise<Exported> {
   try {
     const isFile = statSync(path, { throwIfNoEntry: false })?.isFile() ?? true
     return await (isFile
-      ? replace(store, followLinks(path), source, onProgress)
-      : write(store, createWriteStream(path), onProgress))
+      ? replace(exportTo, followLinks(path), source)
+      : write(exportTo, createWriteStream(path)))
   } catch (error) {
     throw new Failure(`cannot write ${path}: ${messageOf(error)}.`)
   }
@@ -110,13 +120,13 @@ function followLinks(path: string): string {
 }
 
 /** Writes a temporary file, flushes it to the disk, and then renames it to `path`, whose owner and mode stay. */
-async function replace(store: Store, path: string, source: Access, onProgress: OnProgress): Promise<{ changes: number }> {
+async function replace(exportTo: ExportTo, path: string, source: Access): Promise<Exported> {
   const part = `${path}.part`
   try {
     rmSync(part, { force: true })
     const old = accessOf(path)
     const file = createWriteStream('', { fd: old === undefined ? createCopy(part, source) : createLike(part, old), flush: true })
-    const exported = await write(store, file, onProgress)
+    const exported = await write(exportTo, file)
     // The stream syncs the file before it closes it.
     if (!file.closed) await once(file, 'close')
     if (file.errored !== null) throw file.errored
@@ -128,10 +138,10 @@ async function replace(store: Store, path: string, source: Access, onProgress: O
   }
 }
 
-async function write(store: Store, file: WriteStream, onProgress: OnProgress): Promise<{ changes: number }> {
+async function write(exportTo: ExportTo, file: WriteStream): Promise<Exported> {
   try {
     if (file.pending) await once(file, 'open')
-    return await store.exportTo(file, { onProgress })
+    return await exportTo(file)
   } catch (error) {
     // Pending writes fail after this; their errors add no information.
     file.on('error', () => {}).destroy()
