@@ -109,3 +109,14 @@ test('reads only the values that have changed', slow, (t) => {
   t.deepEqual([...likes.value].filter(([id, value]) => value !== before.get(id)), [[ann.id, true]])
   t.end()
 })
+
+test('throws instead of showing unchecked values when a check gives a promise', (t) => {
+  const host = hostOf(new Clock(), ann)
+  host.register('like').write('forged')
+  for (const check of [() => Promise.resolve(false), () => Promise.reject(new Error('no database'))]) {
+    const likes = host.me.by(host.register('like', { check: check as never }))
+    t.throws(() => likes.value, /ERR_OPTION.*promise/)
+    t.throws(() => likes.size, /ERR_OPTION.*promise/)
+  }
+  t.end()
+})
