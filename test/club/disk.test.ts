@@ -11,6 +11,7 @@ import { eventually } from '../support/deadline.js'
 import { freePort } from '../support/loopback.js'
 import { slow } from '../support/slow.js'
 import { smallDisk } from '../support/small-disk.js'
+import { closeAtEnd } from '../support/nodes.js'
 
 const net = 'club'
 
@@ -29,7 +30,7 @@ async function member(t: Test, link: string, name: string) {
   await login.json('/club/me')
   const node = createNode({ signed: await signed({ keys, follow: [] }), net, connect: `${origin.replace('http', 'ws')}/gossip` })
   node.on('disconnect', () => {}).on('backoff', () => {}).store.on('error', () => {})
-  t.teardown(() => node.close())
+  t.teardown(() => closeAtEnd(node))
   const row = (row: string) => node.store.register(`${keys.id}/${row}`)
   row('name').write(name)
   await node.store.settled({ peers: 1 })

@@ -13,7 +13,7 @@ import { createNode, ws } from '../../lib/entries/node.js'
 import { Authority, skip as unsigned } from '../support/certificates.js'
 import { eventually } from '../support/deadline.js'
 import { lack } from '../support/lack.js'
-import { nodeOf, until } from '../support/nodes.js'
+import { closeAtEnd, nodeOf, until } from '../support/nodes.js'
 import { freePort } from '../support/loopback.js'
 import { ask, post, served, until as polled } from '../support/requests.js'
 
@@ -91,7 +91,7 @@ for (const proxy of proxies) {
     const authority = new Authority()
     const { ca } = authority.of('site', { address: '127.0.0.1' })
     const host = new ServedNode(createNode({ host: 'web', mesh: true }))
-    t.teardown(() => host.close())
+    t.teardown(() => closeAtEnd(host))
     await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: ['example.org'] } }, null)
     const port = await freePort()
     const uri = `wss://127.0.0.1:${port}/gossip`

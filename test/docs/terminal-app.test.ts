@@ -16,6 +16,7 @@ import { freePort } from '../support/loopback.js'
 import { Process, until } from '../support/processes.js'
 import { openToday } from '../support/released.js'
 import { pageOf, root } from './pages.js'
+import { closeAtEnd } from '../support/nodes.js'
 
 const today = openToday()
 const files = ['app.mjs', 'pub.mjs', 'peer.mjs']
@@ -153,7 +154,7 @@ test("shows a stranger's post as one line of plain text, hides malformed ones, a
   const annId = await identityOf(ann)
   await folder.startPub(annId, keys.id)
   const eve = createNode({ signed: await signed({ keys, follow: [] }), net: 'lunch', connect: folder.address })
-  t.teardown(() => eve.close())
+  t.teardown(() => closeAtEnd(eve))
   for (const text of [7, { a: 1 }, `a\u001b[2J\u009bb\r\n${annId}: c\u2028d\u202ee 👩‍🍳`])
     records(eve.store, 'post/').insert({ text })
   await eve.store.settled()

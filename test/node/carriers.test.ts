@@ -11,7 +11,7 @@ import { scratchFolder } from '../support/scratch.js'
 import { Certificates } from '../../program/host/certificates.js'
 import { authority, carriers } from '../support/carriers.js'
 import { skip } from '../support/certificates.js'
-import { next, nodeOf } from '../support/nodes.js'
+import { closeAtEnd, next, nodeOf } from '../support/nodes.js'
 import { slow } from '../support/slow.js'
 
 for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
@@ -34,7 +34,7 @@ for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
     t.equal(right.store.names().length, 5_001)
     await right.close()
     right = start()
-    t.teardown(() => right.close())
+    t.teardown(() => closeAtEnd(right))
     await right.ready()
     t.deepEqual(right.store.counter('calls').read(), { coherent: true, value: 5 })
   })

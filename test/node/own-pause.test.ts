@@ -15,6 +15,7 @@ import { connect, createServer } from '../../lib/entries/tcp.js'
 import { SkippingTime } from '../support/clock.js'
 import { freePort, soon } from '../support/loopback.js'
 import { warningsIn } from '../support/warnings.js'
+import { closeAtEnd } from '../support/nodes.js'
 
 /** Longer than every timeout. */
 const pauseMs = 61_000
@@ -39,7 +40,7 @@ async function webServer(t: Test) {
   t.teardown(() => void Object.assign(globalThis, { WebSocket: before }))
   const uri = `ws://127.0.0.1:${await freePort()}`
   const node = createNode({ host: 'server', listen: uri, transports: { ws: ws() } })
-  t.teardown(() => node.close())
+  t.teardown(() => closeAtEnd(node))
   await node.ready()
   return { uri, store: node.store }
 }
@@ -83,7 +84,7 @@ for (const [sort, create] of Object.entries({ 'a node': createNode, "a page's no
     const { uri } = await webServer(t)
     const more = create === createNode ? { transports: { ws: ws() } } : {}
     const node = (create as typeof createNode)({ host: 'client', time, connect: uri, ...more })
-    t.teardown(() => node.close())
+    t.teardown(() => closeAtEnd(node))
     const errors: unknown[] = []
     node.on('backoff', (_, { error }) => errors.push(error))
     await new Promise(setImmediate)

@@ -16,7 +16,7 @@ import {
 } from '../../lib/entries/browser.js'
 import { register } from '../../lib/entries/kinds.js'
 import { createKeys, signed } from '../../lib/entries/signed.js'
-import { until } from '../support/nodes.js'
+import { closeAtEnd, until } from '../support/nodes.js'
 import { codeOf } from '../support/thrown.js'
 
 const quick: BrowserStoreOptions = {
@@ -63,7 +63,7 @@ class Worker {
 
   tab(host: string): SmallNode {
     const node = createTab(this.connect, { host, ...this.options })
-    this.t.teardown(() => node.close())
+    this.t.teardown(() => closeAtEnd(node))
     return node
   }
 }

@@ -16,6 +16,7 @@ import { Program } from '../support/program.js'
 import { ask, events, raw, read, served, until } from '../support/requests.js'
 import { scratchFolder } from '../support/scratch.js'
 import { filesOf, newGroup } from './groups/pubs.js'
+import { closeAtEnd } from '../support/nodes.js'
 
 const [key, otherKey] = ['0123456789abcdef'.repeat(2), 'fedcba9876543210'.repeat(2)]
 
@@ -74,7 +75,7 @@ test('serves everybody when it has --allow-anyone', async (t) => {
   const port = await exposed(t, 'open', '--listen', 'tcp://0.0.0.0:0', '--allow-anyone')
   const { listening } = await read<{ listening: string }>(port, '/peers')
   const peer = createNode({ host: 'peer', connect: listening.replace('0.0.0.0', '127.0.0.1') })
-  t.teardown(() => peer.close())
+  t.teardown(() => closeAtEnd(peer))
   peer.store.counter('calls').increment(5)
   await peer.store.settled()
   t.match((await ask(port, '/counters/calls', afar)).body, /"value":5/)
@@ -106,7 +107,7 @@ test('shows values to other machines when they have the token, or when a proxy p
 
 test('shows no secret of an address in its log, its routes and its commands', async (t) => {
   const hub = createNode({ host: 'hub', listen: 'ws://127.0.0.1:0' })
-  t.teardown(() => hub.close())
+  t.teardown(() => closeAtEnd(hub))
   await until(() => hub.info() !== null)
   const secret = (address: string): string => `${address.replace('//', '//s3cret:s3cret@').replace(/\/$/, '')}/?invitation=s3cret`
   const peers = ['--connect', `${secret(hub.info() ?? '')},${secret('ws://127.0.0.1:1')}`]
@@ -131,7 +132,7 @@ test('fails its health while its key file is wrong, and disconnects a peer whose
   const alpha = new Process(t, [...hostAfter(hurry), 'alpha', ...flags], env)
   const port = Number((await alpha.says(/its page is \S+:(\d+)/))[1])
   const peer = createNode({ host: 'peer', key, connect: (await alpha.says(/listens at (\S+)/))[1] ?? '' }).on('backoff', () => {})
-  t.teardown(() => peer.close())
+  t.teardown(() => closeAtEnd(peer))
   await peer.ready()
 
   writeFileSync(path, 'too short')

@@ -11,6 +11,7 @@ import { limits } from '../../lib/base/limits.js'
 import { createNode, type GossipNode } from '../../lib/entries/node.js'
 import { run } from '../support/built.js'
 import { ask, post, read, served, until } from '../support/requests.js'
+import { closeAtEnd } from '../support/nodes.js'
 
 test('metrics are in the text format of Prometheus, with the figures of each peer', async (t) => {
   const { host, port } = await served(
@@ -64,7 +65,7 @@ test('logs and counts a write from a clock that is ahead, and keeps it only with
       /^pull_gossip_clock_alarms_total\S+ (.*)$/m.exec((await ask(port, '/metrics')).body)?.[1]
     t.equal(await alarms(), '0')
     const fast = createNode({ host: 'β', connect: [uri], now: () => Date.now() + 3_600_000, stamps: 'any' })
-    t.teardown(() => fast.close())
+    t.teardown(() => closeAtEnd(fast))
     fast.store.on('undelivered', () => {}).register('motd').write('hello')
     await host.says(/A write of "β" is dated 3\d{3} seconds ahead/)
     t.equal(await alarms(), '1')
@@ -86,7 +87,7 @@ test('never lowers a counter when a peer disconnects or later accepts refused ch
   await post(port, '/batch', { counts: ['a', 'b', 'c', 'd'].map((name) => [name, 1]) })
   const join = async (cellsMax: number): Promise<GossipNode> => {
     const node = createNode({ host: 'β', connect: [uri], limits: { cellsMax } })
-    t.teardown(() => node.close())
+    t.teardown(() => closeAtEnd(node))
     await until(() => node.store.statistics().cells === Math.min(4, cellsMax))
     return node
   }
@@ -157,7 +158,7 @@ test('adds up peers with generated names under one label', async (t) => {
   const [, uri = ''] = await host.says(/ listens at (tcp:\S+)/)
   await post(port, '/counters/calls', { increment: 1 })
   const nodes = [newHost(), newHost(), randomUUID(), 'page-1'].map((name) => createNode({ host: name, connect: [uri] }))
-  for (const node of nodes) t.teardown(() => node.close())
+  for (const node of nodes) t.teardown(() => closeAtEnd(node))
   await until(() => nodes.every(({ store }) => store.counter('calls').value === 1))
   const sent = 'pull_gossip_peer_sent_changes_total{peer="(unnamed)",host="α"}'
   const { body } = await ask(port, '/metrics')

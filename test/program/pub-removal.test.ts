@@ -11,6 +11,7 @@ import { ann, net } from '../signed/hosts.js'
 import { run } from '../support/built.js'
 import { freePort } from '../support/loopback.js'
 import { ask, events, post, served, until, type Answer } from '../support/requests.js'
+import { closeAtEnd } from '../support/nodes.js'
 
 test('says what stays when a removal meets the writes of another identity', async (t) => {
   const [folder, connect] = [scratchFolder(), `tcp://127.0.0.1:${await freePort()}`]
@@ -20,7 +21,7 @@ test('says what stays when a removal meets the writes of another identity', asyn
   const files = ['--identity-file', secret, '--follow-file', follows]
   const { port } = await served(t, 'pub', '--http-write', '--net', net, '--listen', connect, ...files)
   const node = createNode({ signed: await signed({ keys: ann.keys, follow: [] }), net, connect })
-  t.teardown(() => node.close())
+  t.teardown(() => closeAtEnd(node))
   for (const name of ['ads/1', 'ads/2', `${ann.id}/name`]) node.store.register(name).write('hers')
   node.store.counter('likes').increment(2)
   for (const element of ['soup', 'tea']) node.store.set('tags').add(element)

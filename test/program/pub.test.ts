@@ -17,6 +17,7 @@ import { ann, bob, eve, net, type Person } from '../signed/hosts.js'
 import { freePort } from '../support/loopback.js'
 import { env, listening, program, run, says } from '../support/built.js'
 import { ask as request, events, post, raw, served, until } from '../support/requests.js'
+import { closeAtEnd } from '../support/nodes.js'
 
 const savedAs: ((text: string) => string | Buffer)[] = [
   (text) => text,
@@ -36,7 +37,7 @@ function filesIn(): (name: string, content?: string | Buffer) => string {
 
 async function nodeOf(t: Test, { keys }: Person, follow: Identity[], connect: string): Promise<GossipNode> {
   const node = createNode({ signed: await signed({ keys, follow }), net, connect })
-  t.teardown(() => node.close())
+  t.teardown(() => closeAtEnd(node))
   await node.ready()
   return node
 }

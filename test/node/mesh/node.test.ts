@@ -8,6 +8,7 @@ import { slow } from '../../support/slow.js'
 import { thrown } from '../../support/thrown.js'
 import { Fleet, uriOf, type HostOptions } from './fleet.js'
 import { doubtsOf, line, membersOf } from './stories.js'
+import { closeAtEnd } from '../../support/nodes.js'
 
 async function meshOf(size: number, options: HostOptions = {}): Promise<Fleet> {
   const fleet = new Fleet(1, { mesh: true })
@@ -83,7 +84,7 @@ test('refuses options and calls that make no sense', (t) => {
   for (const options of wrong) t.equal(thrown(() => createNode({ host: 'a', ...options })), 'ERR_OPTION', JSON.stringify(options))
   const most: NodeOptions = { host: 'a', mesh: true, advertise: [...'12345678'].map((i) => `ws://a/${i.repeat(249)}`) }
   for (const node of [createNode(most), createNode({ host: 'a' })]) {
-    t.teardown(() => node.close())
+    t.teardown(() => closeAtEnd(node))
     const sees = node.links.mesh === null ? ['ERR_OPTION', 'ERR_OPTION'] : [null, null]
     t.deepEqual([thrown(() => node.members()), thrown(() => node.remove('b'))], sees)
   }

@@ -17,6 +17,7 @@ import { profileOf } from '../../support/browser.js'
 import { holds, host, inPage, pageOf, served } from '../../support/chromium.js'
 import { eventually } from '../../support/deadline.js'
 import { blockWith, freePort, Project } from './project.js'
+import { closeAtEnd } from '../../support/nodes.js'
 
 const words = process.argv.slice(2).map((word) => word.toLowerCase())
 const icon = '<link rel="icon" href="data:," />'
@@ -29,7 +30,7 @@ function setUp(name: string, run: (t: Test, project: Project, port: number) => P
 /** A node at the manual's address, for the set-ups that have no server of their own. */
 async function nodeFor(t: Test, { gossipPort }: Project): Promise<GossipNode> {
   const node = createNode({ host: 'web', listen: `ws://${host}:${gossipPort}/gossip` })
-  t.teardown(() => node.close())
+  t.teardown(() => closeAtEnd(node))
   node.store.counter('calls').increment(5)
   await new Promise((resolve) => node.once('listening', resolve))
   return node
@@ -258,7 +259,7 @@ setUp('Workers', async (t, project, port) => {
   await project.serve('workerd serve config.capnp', port)
   const [writer, reader] = ['writer', 'reader'].map((name) => {
     const node = createNode({ host: name, connect: `ws://${host}:${port}/` })
-    t.teardown(() => node.close())
+    t.teardown(() => closeAtEnd(node))
     return node.store.counter('calls')
   })
   writer?.increment(5)
@@ -315,7 +316,7 @@ async function serverOfApp(t: Test, name: string, project: Project): Promise<[Co
     ? { signed: await signed({ keys: await createKeys(), follow: 'all' }), net: 'app' }
     : { host: 'web' }
   const node = createNode({ ...identity, listen: `ws://${host}:${project.gossipPort}/gossip` })
-  t.teardown(() => node.close())
+  t.teardown(() => closeAtEnd(node))
   return [node.store.counter('calls'), project.gossipPort]
 }
 
