@@ -24,6 +24,6 @@ for (const [scheme, figures] of [['memory', ofMemory], ['tcp', ofTcp]] as const)
   test(`leaks no handles or heap, and exits, after many connections over ${scheme}`, async (t) => {
     const { grown, before, after } = await figures
     t.deepEqual(after, before)
-    t.ok(grown < 1_500_000, `the heap grew by ${grown} bytes in all`)
+    t.ok(grown < 1_000_000, `the heap grew by ${grown} bytes in all`)
   })
 }

@@ -7,6 +7,7 @@
 import { connect } from 'node:net'
 import { setTimeout as ms } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
+import { getHeapCodeStatistics } from 'node:v8'
 import { memory, createNode, type GossipNode } from '../../../lib/entries/node.js'
 import { heapAfterGc } from '../../support/gc.js'
 
@@ -66,13 +67,20 @@ async function rested(before: Record<string, number>): Promise<Record<string, nu
   return handles()
 }
 
+/** The heap without compiled code, which grows by a megabyte whenever V8 chooses to optimize. */
+function dataBytes(): number {
+  const bytes = heapAfterGc()
+  const { code_and_metadata_size: code, bytecode_and_metadata_size: bytecode } = getHeapCodeStatistics()
+  return bytes - code - bytecode
+}
+
 const before = handles()
 await visits(500)
 await rested(before)
-const heapBefore = heapAfterGc()
+const heapBefore = dataBytes()
 await visits(Number(times))
 const after = await rested(before)
-const grown = heapAfterGc() - heapBefore
+const grown = dataBytes() - heapBefore
 if (scheme === 'tcp') {
   // A peer that is dead: it neither says nor reads anything. Its own end keeps nothing alive.
   const dead = connect(Number(hub.info()?.split(':')[2]), '127.0.0.1').pause()
