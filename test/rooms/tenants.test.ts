@@ -174,6 +174,7 @@ test('reports a room that fails, serves the others, and keeps the writes until i
 test('drops a room that has clients, unless the application has it open', async (t) => {
   const site = await Site.open(t)
   const client = await site.ready('a')
+  client.on('unsure', () => {})
   site.accepting = {}
   const store = await site.rooms.open('a')
   t.match(await site.rooms.drop('a').then(String, String), /ERR_LOCKED|is open/)
