@@ -7,7 +7,6 @@ import test from 'tape'
 import { Host } from '../rooms/storage/hosts.js'
 import { hosted, run, says } from '../support/built.js'
 import { scratchFolder } from '../support/scratch.js'
-import { closeAtEnd } from '../support/nodes.js'
 
 test('copies a running store without its lock, and replaces no folder', async (t) => {
   const [data, copy] = [scratchFolder(), join(scratchFolder(), 'backups', 'monday')]
@@ -35,7 +34,7 @@ test('copies each room exactly once when rooms are renamed and written meanwhile
   mkdirSync(join(data, 'groups'))
   writeFileSync(join(data, 'groups', 'journal'), 'secrets')
   const watcher = watch(place)
-  t.teardown(() => closeAtEnd(watcher))
+  t.teardown(() => watcher.close())
   const backup = says(t, ['journal', 'backup', data, '--to', join(place, 'copy')])
   await new Promise((resolve) => watcher.once('change', resolve))
   for (const amount of amounts.slice(30).reverse()) {
