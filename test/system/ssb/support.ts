@@ -88,7 +88,10 @@ export async function started(t: Test, starting: Promise<Peer>): Promise<Started
 
 async function opened(t: Test, starting: Promise<Peer>): Promise<Opened> {
   const peer = await started(t, starting)
-  return Object.assign(peer, await peer.pullGossip.open())
+  const parts = await peer.pullGossip.open()
+  // A teardown stops the peers in turn, so a last write may have arrived without its acknowledgement.
+  parts.store.on('undelivered', () => {})
+  return Object.assign(peer, parts)
 }
 
 /** A peer with only the plugin, in secret-stack 8 or `config.version`. `make` may be the `gossip` of a release. */
