@@ -321,6 +321,16 @@ export const stories = {
     return [seen, Array(4).fill([11, 11])]
   },
 
+  'counts a write of pagehide when the tab is closed, and Chromium ends it in a slow listener': async () => {
+    const { world, server, page } = await sceneOf({}, () => ({ hidden: false }))
+    page.dispatch('pagehide')
+    page.client.counter('x').increment()
+    await new Promise(setImmediate)
+    page.crash()
+    await world.run(500)
+    return [server.counter('x'), 1]
+  },
+
   'counts the write of a last listener when the next one reconnects': async () => {
     const { world, server, page } = await sceneOf({}, () => ({ hidden: false }))
     await page.hide('gone', () => page.client.counter('x').increment(), () => page.client.reconnect())
