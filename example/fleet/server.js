@@ -17,7 +17,7 @@ if (!/^\d+$/.test(port) || !process.env.DATABASE_URL) throw new Error('usage: DA
 const rooms = await createRooms({
   host: 'fleet',
   journal: roomsInPostgres(process.env.DATABASE_URL),
-  options: () => ({ stamps: 'any', limits: { bytesMax: 16 << 20 } })
+  options: () => ({ limits: { bytesMax: 16 << 20 } })
 })
 rooms.on('error', (error, room) => console.error(`${room ?? 'all rooms'}: ${error.message}`))
 

@@ -9,7 +9,7 @@ const [host, proxy, room, token] = process.argv.slice(2)
 if (token === undefined) throw new Error('usage: node user.js NAME PROXY TEAM/ROOM TOKEN')
 const [team] = room.split('/')
 
-const rooms = await createRooms({ host, journal: `data/${host}`, options: () => ({ stamps: 'any' }) })
+const rooms = await createRooms({ host, journal: `data/${host}` })
 const address = `${proxy}/?${new URLSearchParams({ team, token })}`
 const connection = rooms.connect(address, { want: (name) => name.split('/')[0] === team })
 

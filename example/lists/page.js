@@ -20,7 +20,7 @@ if (!user) {
 find('#user').textContent = user
 
 const worker = () => new SharedWorker('/worker.js', { type: 'module', name: user }).port
-const { store } = createTab(worker, { host: `${user}/${crypto.randomUUID()}`, kinds: [register, set], stamps: 'any' })
+const { store } = createTab(worker, { host: `${user}/${crypto.randomUUID()}`, kinds: [register, set] })
 const items = store.use(set, 'items')
 const fieldOf = (id, field) => store.use(register, `item/${id}/${field}`)
 

@@ -16,7 +16,7 @@ async function compareClocks() {
 setInterval(() => compareClocks().catch(() => {}), 60_000)
 
 function start(journal) {
-  const node = createNode({ journal, kinds: [register, set], connect: '/gossip', stamps: 'any', now: () => Date.now() - aheadMs })
+  const node = createNode({ journal, kinds: [register, set], connect: '/gossip', now: () => Date.now() - aheadMs })
   const { store } = node
   const tell = () =>
     state.postMessage(

@@ -57,8 +57,8 @@ test('metrics are in the text format of Prometheus, with the figures of each pee
   t.deepEqual(lines, [], 'every line is a comment or a figure')
 })
 
-test('logs and counts a write from a clock that is ahead, and keeps it only with --stamps any', async (t) => {
-  for (const flags of [[], ['--stamps', 'any']]) {
+test('logs and counts a write from a clock that is ahead, and keeps it unless --stamps is near', async (t) => {
+  for (const flags of [[], ['--stamps', 'near']]) {
     const { host, port } = await served(t, `α${flags.length}`, '--listen', 'tcp://127.0.0.1:0', ...flags)
     const [, uri = ''] = await host.says(/ listens at (tcp:\S+)/)
     const alarms = async (): Promise<unknown> =>
@@ -69,7 +69,7 @@ test('logs and counts a write from a clock that is ahead, and keeps it only with
     fast.store.on('undelivered', () => {}).register('motd').write('hello')
     await host.says(/A write of "β" is dated 3\d{3} seconds ahead/)
     t.equal(await alarms(), '1')
-    t.equal((await read<{ cells: number }>(port, '/stats')).cells, flags.length === 0 ? 0 : 1)
+    t.equal((await read<{ cells: number }>(port, '/stats')).cells, flags.length === 0 ? 1 : 0)
   }
 })
 

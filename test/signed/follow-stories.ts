@@ -177,7 +177,7 @@ export const followStories = {
   },
   'asks again for every author when more were refused than it can list'(): void {
     const clock = new Clock()
-    let behindMs = 120_000
+    let behindMs = 48 * 3_600_000
     const limits = { refusalsMax: 1, askMs: 100 }
     const [relay, late] = [hostOf(clock, bob), hostOf(clock, carl, { limits, now: () => clock.date() - behindMs })]
     for (const device of 'abcdef') {

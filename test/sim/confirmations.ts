@@ -27,7 +27,7 @@ type Life = {
   close(): Promise<void>
 }
 
-const offsets = [0, 0, 0, 5 * minute, -5 * minute, hour, -hour, 24 * hour, -24 * hour]
+const offsets = [0, 0, 0, 5 * minute, -5 * minute, hour, -hour, 48 * hour, -48 * hour]
 const bodyBytesMax = 200
 
 /** A machine with a clock and a disk. */

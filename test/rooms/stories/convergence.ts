@@ -79,10 +79,10 @@ export const convergenceStories = {
     }
   },
 
-  'delivers a write later when the clock of its author is ten minutes ahead': {
+  'delivers a write later when the clock of its author is ten minutes too far ahead': {
     right: { title: 'soup', loaded: [] },
     async play(world) {
-      const [ann, pub] = await pair(world, { host: 'ann', aheadMs: 10 * minute })
+      const [ann, pub] = await pair(world, { host: 'ann', aheadMs: (25 * 60 + 10) * minute })
       await ann.use((store) => store.register('title').write('soup'))
       await world.run(40 * minute)
       return { title: await pub.stored((store) => store.register('title').value), loaded: pub.disk.loaded }
