@@ -26,7 +26,7 @@ class Model {
     const news = this.seqs.size > before
     if (rangesMax === Infinity) return news
     for (const [low, high] of this.dots().slice(0, -rangesMax)) for (let seq = low; seq <= high; seq += 1) this.seqs.delete(seq)
-    return news
+    return news && this.seqs.has(to)
   }
 
   raise(have: number): boolean {
@@ -230,8 +230,8 @@ test('keeps all ranges at the limit, and forgets the lowest when one more is add
   t.ok(held.covers(20) && held.covers(330), 'and no other')
   t.equal(held.seen, 330)
   t.equal(held.have, 0)
-  t.ok(held.note(5, 32), 'one below all others is news')
-  t.notOk(held.covers(5), 'and is forgotten at once')
+  t.notOk(held.note(5, 32), 'one below all others is no news')
+  t.notOk(held.covers(5), 'because it is forgotten at once')
   t.end()
 })
 
