@@ -26,8 +26,9 @@ export function parseAnswer(text: string): Answer & Partial<Hello> {
   return message
 }
 
-function isHello({ visit, server, now, pingMs, f = [] }: Record<string, unknown>): boolean {
-  return isString(visit) && isString(server) && isNumber(now) && isNumber(pingMs) && pingMs > 0 && isArray(f)
+function isHello({ visit, server, now, pingMs, f = [], user = '' }: Record<string, unknown>): boolean {
+  return isString(visit) && isString(server) && isNumber(now) && isNumber(pingMs) && pingMs > 0 && isArray(f) &&
+    isString(user)
 }
 
 function isRow(kind: unknown, [name, stamp, value, removed]: unknown[]): boolean {

@@ -1,0 +1,114 @@
+/**
+ * Tests that a client's write is made only under the login of the user who wrote it.
+ */
+import test from 'tape'
+import { sceneOf } from './stories.js'
+import type { Page, World } from './world.js'
+
+type Scene = { world: World; page: Page; made: string[] }
+
+/** Connects a page. `made` gets the user and the name of each write that the server makes. */
+async function loginOf(user: string | undefined, hasKeep = false): Promise<Scene> {
+  const made: string[] = []
+  const { world, page } = await sceneOf(
+    { authorize: ({ id }) => ({ write: ({ name }) => made.push(`${id ?? 'guest'} ${name}`) > 0 }) },
+    (one) => ({ ...user !== undefined && { user }, ...hasKeep && { storage: one.storage() } })
+  )
+  return { world, page, made }
+}
+
+/** Writes the counter and the register `sent` on a line that has just died, and then the counter `unsent`. */
+async function writeOffline({ world, page }: Scene): Promise<void> {
+  page.end.other.isHeld = true
+  page.client.counter('sent').increment()
+  page.client.register('sent').write(1)
+  await world.run(100)
+  page.isOffline = true
+  page.dispatch('offline')
+  page.client.counter('unsent').increment()
+  await world.run(100)
+}
+
+async function logIn({ world, page }: Scene, user: string | undefined): Promise<void> {
+  Object.assign(page.options, { user })
+  page.isOffline = false
+  page.client.reconnect()
+  await world.run(1_000)
+}
+
+const madeBy = (user: string): string[] => [`${user} sent`, `${user} sent`, `${user} unsent`]
+
+test("reports a user's writes, and sends only the next user's, when that one logs in", async (t) => {
+  const scene = await loginOf('ann')
+  const { page, made } = scene
+  await writeOffline(scene)
+  const login = logIn(scene, 'bob')
+  page.client.counter('own').increment()
+  await login
+  t.deepEqual(
+    [made, page.told('refused'), page.told('unsure')],
+    [['bob own'], ['refused unsent ERR_RIGHT'], ['unsure sent,sent']]
+  )
+  t.deepEqual([page.client.counter('unsent').value, page.client.status.value.pending], [0, 0])
+})
+
+for (const [before, after] of [['ann', 'ann'], [undefined, 'ann'], ['ann', undefined]]) {
+  test(`sends the writes of ${before ?? 'a guest'} when the page connects again as ${after ?? 'a guest'}`, async (t) => {
+    const scene = await loginOf(before)
+    await writeOffline(scene)
+    await logIn(scene, after)
+    t.deepEqual([scene.made, scene.page.told('refused'), scene.page.told('unsure')], [madeBy(after ?? 'guest'), [], []])
+  })
+}
+
+test("holds a user's writes in keep, and reports them once, until that user is back", async (t) => {
+  const scene = await loginOf('ann', true)
+  const { world, page, made } = scene
+  await writeOffline(scene)
+  await page.hide('gone')
+  const seen = []
+  for (const user of ['bob', 'bob', 'ann', 'ann']) {
+    const next = world.page({ ...page.options, user })
+    const unsent = next.watch(next.client.counter('unsent'))
+    await world.run(1_000)
+    seen.push([unsent.value, next.client.status.value.pending, next.events.length])
+    await next.hide('gone')
+  }
+  t.deepEqual(seen, [[0, 0, 1], [0, 0, 0], [1, 0, 0], [1, 0, 0]])
+  t.deepEqual([made.sort(), page.options.storage?.records.size], [madeBy('ann'), 0])
+})
+
+test('sends the writes that keep has held when their user logs in again on the same page', async (t) => {
+  const scene = await loginOf('ann', true)
+  await writeOffline(scene)
+  await logIn(scene, 'bob')
+  t.deepEqual(scene.made, [])
+  await logIn(scene, 'ann')
+  t.deepEqual(scene.made.sort(), madeBy('ann'))
+})
+
+test("does not send a user's writes under the next login when they were tried as a guest in between", async (t) => {
+  const scene = await loginOf('ann')
+  const { world, page, made } = scene
+  page.isOffline = true
+  page.dispatch('offline')
+  page.client.counter('order').increment()
+  Object.assign(page.options, { user: undefined })
+  page.isOffline = false
+  page.sendsLeft = 0
+  page.client.reconnect()
+  page.client.counter('guests').increment()
+  await world.run(500)
+  page.sendsLeft = Infinity
+  await logIn(scene, 'bob')
+  t.deepEqual([made, page.told('unsure'), page.client.status.value.pending], [[], ['unsure order,guests'], 0])
+})
+
+test('does not tell a page the name that admit has returned', async (t) => {
+  const { world, server } = await sceneOf()
+  let text = ''
+  const end = server.dial({ client: 'default', user: 'secret' })
+  if (end !== null) end.onData = (data) => text += Buffer.from(data ?? []).toString()
+  await world.run(100)
+  t.deepEqual([/"user":"\w+"/.test(text), text.includes('secret')], [true, false])
+})
