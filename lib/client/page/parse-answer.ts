@@ -14,13 +14,15 @@ const { isArray } = Array
 /** Throws if the text is not JSON, or if a field that this version knows has a wrong form. */
 export function parseAnswer(text: string): Answer & Partial<Hello> {
   const message: Record<string, unknown> = { ...parseJson(text) as object }
-  const { visit, is = [], did = [], no = [], cannot = [], time = [0, 0], b = '', last: taken = 0 } = message
+  const { visit, is = [], did = [], no = [], cannot = [], time = [0, 0], made = ['', 0], has = [], b = '', last: taken = 0 } =
+    message
   const isValid = !isNestedBeyond(message, levelsMax) && isString(b) && isNumber(taken) &&
     (visit === undefined || isHello(message)) &&
     areTuples(is, ([topic, , rows]) => isArray(topic) && areTuples(rows, (row) => isRow(topic[0], row))) &&
     areTuples(did, ([, last, code = '']) => (last === null || isNumber(last)) && isString(code)) &&
     areTuples(no, ([name, code]) => isString(name) && isString(code)) &&
     areTuples(cannot, ([, code]) => isString(code)) &&
+    areTuples([made], ([author, seq]) => isString(author) && isCount(seq)) && isArray(has) &&
     areTuples([time], ([askedAt, answeredAt]) => isNumber(askedAt) && isNumber(answeredAt))
   if (!isValid) throw new TypeError('a field has a wrong form')
   return message
@@ -39,6 +41,11 @@ function isRow(kind: unknown, [name, stamp, value, removed]: unknown[]): boolean
 
 function areTuples(list: unknown, isValid: (tuple: unknown[]) => boolean): boolean {
   return isArray(list) && list.every((tuple) => isArray(tuple) && isValid(tuple))
+}
+
+/** The client repeats a seq to its next server, which ends the connection at any other number. */
+function isCount(value: unknown): boolean {
+  return Number.isSafeInteger(value) && (value as number) >= 0
 }
 
 function isString(value: unknown): boolean {
