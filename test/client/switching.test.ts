@@ -1,0 +1,116 @@
+/**
+ * Tests a client's removals and counters after it has switched to another server.
+ */
+import test from 'tape'
+import { mayEdit } from './edit-stories.js'
+import { World, type Page, type Server } from './world.js'
+
+type Scene = { world: World; a: Server; b: Server; page: Page; routes: Server[] }
+
+/** Starts two servers that are not linked, and a page at `a`. It dials the last of `routes`. */
+async function sceneOf(): Promise<Scene> {
+  const world = new World()
+  const [a, b] = [world.server('a', mayEdit), world.server('b', { ...mayEdit, connect: [] })]
+  await world.run(500)
+  const routes = [a]
+  const page = world.page({ route: () => routes.at(-1) })
+  await world.run(500)
+  return { world, a, b, page, routes }
+}
+
+async function switchTo({ world, page, routes }: Scene, server: Server): Promise<void> {
+  routes.push(server)
+  page.client.reconnect()
+  await world.run(500)
+}
+
+/** Adds to a set and a counter at `a`, and removes both at `b`. */
+async function removeElsewhere(scene: Scene): Promise<void> {
+  const { world, b, page: { client } } = scene
+  client.set('cart').add('tea')
+  client.counter('x').increment()
+  await world.run(500)
+  await switchTo(scene, b)
+  client.set('cart').delete('tea')
+  client.delete({ kind: 'counter', name: 'x' })
+  client.counter('y').increment()
+}
+
+test("holds only the removals until the new server has the page's additions", async (t) => {
+  const scene = await sceneOf()
+  const { world, a, b, page } = scene
+  await removeElsewhere(scene)
+  await world.run(2_000)
+  t.deepEqual([page.client.status.value.pending, b.counter('y')], [2, 1])
+  void b.node.connect('sim://a')
+  await world.run(6_000)
+  t.deepEqual([a.node.store.set('cart').size, a.counter('x'), page.client.status.value.pending, page.events], [0, 0, 0, []])
+})
+
+test('reports removals as unsure, and sends them, when the additions do not arrive within a minute', async (t) => {
+  const scene = await sceneOf()
+  const { world, page } = scene
+  await removeElsewhere(scene)
+  await world.run(59_000)
+  t.deepEqual([page.client.status.value.pending, page.events], [2, []])
+  await world.run(3_000)
+  t.deepEqual([page.client.status.value.pending, page.events], [0, ['unsure cart,x']])
+})
+
+test('removes immediately at each server of a rolling update', async (t) => {
+  const scene = await sceneOf()
+  const { world, page, page: { client } } = scene
+  for (const element of ['milk', 'tea']) client.set('cart').add(element)
+  await world.run(500)
+  let server = scene.a
+  for (const [host, element] of [['c', 'tea'], ['d', 'milk']] as const) {
+    const old = server
+    server = world.server(host, { ...mayEdit, connect: `sim://${old.host}` })
+    await world.run(1_000)
+    void old.node.close()
+    await switchTo(scene, server)
+    client.set('cart').delete(element)
+    await world.run(200)
+    t.deepEqual([server.node.store.set('cart').has(element), client.status.value.pending, page.told('unsure')], [false, 0, []])
+  }
+})
+
+/** Returns the list of the values that the page shows for the counter `x`. */
+function shownBy({ client }: Page): number[] {
+  const shown: number[] = []
+  client.counter('x').subscribe(() => shown.push(client.counter('x').value))
+  return shown
+}
+
+test('shows increments once when the first server has passed them on, and stopped without an answer', async (t) => {
+  const scene = await sceneOf()
+  const { world, a, b, page } = scene
+  void b.node.connect('sim://a')
+  const shown = shownBy(page)
+  page.watch(page.client.list('', { kind: 'counter' }))
+  a.node.store.counter('x').increment(100)
+  await world.run(500)
+  page.end.isHeld = true
+  page.client.counter('x').decrement(60)
+  await world.run(500)
+  a.kill()
+  page.client.counter('x').decrement(5)
+  await switchTo(scene, b)
+  t.deepEqual([shown, b.counter('x')], [[100, 40, 35], 35])
+})
+
+test('goes on showing a lost increment when the page and others count at the new server', async (t) => {
+  const scene = await sceneOf()
+  const { world, b, page } = scene
+  const shown = shownBy(page)
+  await world.run(500)
+  page.end.other.isHeld = true
+  page.client.counter('x').increment()
+  await world.run(100)
+  await switchTo(scene, b)
+  page.client.counter('x').increment()
+  await world.run(500)
+  b.node.store.counter('x').increment(5)
+  await world.run(500)
+  t.deepEqual(shown, [1, 2, 7])
+})
