@@ -3,6 +3,7 @@
  */
 import { join } from 'node:path'
 import test from 'tape'
+import { createNode } from '../../lib/entries/node.js'
 import { hosted, run, says } from '../support/built.js'
 import { scratchFolder } from '../support/scratch.js'
 import { ask, events, post, read, served, until, type Asked } from '../support/requests.js'
@@ -38,6 +39,21 @@ test('deletes only the kind of its path, and tells readers of /events once', asy
   await until(() => told().includes('set'))
   t.deepEqual([...new Set(told())], ['counter', 'counter:bigint', 'register', 'set'])
   t.doesNotMatch(stream.text(), /"kind":"-/, 'markers are not shown as changes')
+})
+
+test('tells readers of /events of a reset as a change, and not as a deletion', async (t) => {
+  const { port, host } = await served(t, 'alpha', '--http-write', '--listen', 'tcp://127.0.0.1:0')
+  const other = createNode({ host: 'beta', connect: (await host.says(/ listens at (tcp:\S+)/))[1] ?? '' })
+  t.teardown(() => other.close())
+  await post(port, '/counters/a', { increment: 5 })
+  const stream = events(t, port, '/events')
+  await stream.response
+  await until(() => other.store.counter('a').value === 5)
+  other.store.counter('a').reset()
+  other.store.counter('last').increment()
+  await until(() => stream.text().includes('"last"'))
+  const told = [...stream.text().matchAll(/^event: (change|delete)\ndata: .*"name":"a".*"value":(\d+)/gm)]
+  t.deepEqual([told.every(([, event]) => event === 'change'), told.at(-1)?.[2]], [true, '0'])
 })
 
 test('deletes nothing when the request may mean less, or lacks a right', async (t) => {

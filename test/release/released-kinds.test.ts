@@ -201,6 +201,27 @@ function playExpiring(project: Project, version: string): void {
   })
 }
 
+function playResets(project: Project, version: Version): void {
+  test(`a host of ${version} applies and forwards concurrent resets, and its audits agree`, async (t) => {
+    const old = await project.load<Main>('.')
+    const clock = new Clock()
+    const options = { time: clock, now: clock.date }
+    const authorize = () => ({ server: false, delete: false })
+    const [alpha, beta] = [createStore({ host: 'alpha', ...options }), createStore({ host: 'beta', ...options, authorize })]
+    const between = old.createStore({ host: 'between', ...options })
+    const [stores, faults] = [[alpha, between, beta], [] as string[]]
+    for (const store of stores) for (const event of ['refused', 'differs'] as const) store.on(event, () => faults.push(event))
+    const cuts = [link(alpha, between), link(between, beta)]
+    between.counter('unread').increment(5)
+    clock.run(500)
+    for (const store of [alpha, beta]) store.counter('unread').reset()
+    clock.run(60 * 60_000)
+    t.deepEqual(stores.map((store) => [store.counter('unread').value, store.counter('unread').exists]), Array(3).fill([0, true]))
+    t.deepEqual(faults, [])
+    for (const cut of cuts) cut()
+  })
+}
+
 function playSeconds(project: Project, version: Version): void {
   test(`today's hosts share windows of 1, 5 and 10 seconds when a host of ${version} is between them`, async (t) => {
     const old = await project.load<Main>('.')
@@ -250,6 +271,7 @@ for (const version of versions) {
     await (version === '0.1.0' ? playUnknown(project) : playKnown(project, version))
     playExpiring(project, version)
     playSeconds(project, version)
+    if (version === '0.17.0') playResets(project, version)
   }
 }
 onDefined()

@@ -1,8 +1,15 @@
 /**
- * Says what a removal has left at a signed host, where each identity removes only its own part.
+ * Says what a removal has left. A reset leaves its counter, and at a signed host each identity
+ * removes only its own part.
  */
+import type { ChangeView } from '../../../lib/host/core/change-view.js'
 import { isNameListed, isSigned } from '../../../lib/host/core/inspect.js'
 import type { Store } from '../../../lib/host/store/store.js'
+
+/** Whether a marker belongs to the reset of a counter, and not to a deletion (docs/spec/data-types.md). */
+export function isOfReset({ part, body }: ChangeView): boolean {
+  return Array.isArray(body) && Object.hasOwn(body[2] ?? {}, part)
+}
 
 /** Whether a name is still listed after a deletion, because other identities have written it. */
 export function isKept({ core }: Store, kind: string, name: string): boolean {

@@ -15,7 +15,7 @@ import { hostsMax, idleViewMs, viewMs } from '../../common/limits.js'
 import { atPath, type Route } from '../answer.js'
 import { EventStream } from '../event-stream.js'
 import { shownName } from './added-kinds.js'
-import { isKept } from './kept-after-removal.js'
+import { isKept, isOfReset } from './kept-after-removal.js'
 import { cut, rowOf } from './status.js'
 import type { HeardItem } from '../state/bus-buffer.js'
 import { peersOf } from '../state/traffic.js'
@@ -105,7 +105,8 @@ function viewOf(watch: HostStateWatch, above: Above, writable: boolean): View {
 }
 
 /** Formats a change with the current value of its name. */
-function changeLine(store: Store, { number, at, change: { host, kind, name: given, part }, from }: Noted): TailLine {
+function changeLine(store: Store, { number, at, change, from }: Noted): TailLine {
+  const { host, kind, name: given, part } = change
   if (isMarkerKind(kind))
     return {
       number,
@@ -114,7 +115,7 @@ function changeLine(store: Store, { number, at, change: { host, kind, name: give
       from,
       kind: unmarked(kind),
       name: given,
-      text: isKept(store, unmarked(kind), given) ? '(deleted its part)' : '(deleted)'
+      text: isOfReset(change) ? '(reset)' : isKept(store, unmarked(kind), given) ? '(deleted its part)' : '(deleted)'
     }
   const name = shownName(kind, given)
   const { value, elements } = rowOf(store, kind, name, () => [Number(part)])
