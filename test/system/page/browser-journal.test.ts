@@ -255,3 +255,13 @@ test('rejects with ERR_DISK, not ERR_LOCKED, when the browser allows no storage'
     /^ERR_DISK: this browser stores nothing for this page: SecurityError: access is denied/
   )
 })
+
+test('stores the writes of all last listeners at a reload, although one of them is slow', { skip }, async (t) => {
+  const { page } = await visited(t)
+  await inPage(page, 'open()')
+  await inPage(page, click)
+  const slowly = 'for (const endAt = performance.now() + 600; performance.now() < endAt;);'
+  await inPage(page, "addEventListener('pagehide', () => clicks.increment(10))")
+  await inPage(page, `document.addEventListener('visibilitychange', () => { ${slowly} clicks.increment(100) })`)
+  t.equal(await stored(page), 111)
+})
