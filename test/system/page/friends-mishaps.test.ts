@@ -134,3 +134,21 @@ test('asks before it joins a second club at the same address, and not in the fir
   await says(ann, 'Up to date')
   t.equal(await ann.getByLabel('Your name').inputValue(), 'Ann')
 })
+
+test('keeps a member, and makes no visitor a member, when a crash has lost localStorage', { skip }, async (t) => {
+  const pub = await startExample(t, 'friends', ['--club', '0', '--data', `${scratch}/crash`])
+  const [member, visitor] = [await join(t, pub.url, 'Ann'), await visit(t, pub.url)]
+  await post(member, 'A bicycle')
+  await says(member, 'Up to date')
+  await says(visitor, 'Join the club')
+  for (const page of [member, visitor]) {
+    await page.evaluate('localStorage.clear()')
+    await page.goto('about:blank')
+  }
+  await member.goto(new URL(pub.url).origin)
+  await says(member, 'Up to date')
+  await shows(member, 'Ann A bicycle ♥ 0')
+  await visitor.goto(pub.url)
+  await visitor.getByRole('button', { name: 'Join the club' }).waitFor()
+  t.equal(await visitor.locator('article').count(), 0, 'the visitor sees no post')
+})
