@@ -1,7 +1,9 @@
 /**
  * `/alive`, `/ready` and `/health`, as a supervisor asks them: by address, without a token, and before any peer was met.
  */
+import { once } from 'node:events'
 import { rmSync, writeFileSync } from 'node:fs'
+import { createServer, type AddressInfo, type Socket } from 'node:net'
 import { join } from 'node:path'
 import test from 'tape'
 import { ServedNode } from '../../program/host/endpoints.js'
@@ -82,6 +84,24 @@ test('a host whose disk is full is alive and not ready, until there is room', as
   t.deepEqual(await told(port, '/ready'), [200, { ready: true }])
   t.deepEqual([await writable(), (await health())[0]], ['1', 0])
   t.notOk('unwritable' in await read<object>(port, '/health'))
+})
+
+test("is not ready while its peer's data is on its way, and is ready when that peer is out of reach", async (t) => {
+  const sockets: Socket[] = []
+  const peer = createServer((socket) => sockets.push(socket))
+  await once(peer.listen(0, '127.0.0.1'), 'listening')
+  const node = createNode({ host: 'new', connect: `tcp://127.0.0.1:${(peer.address() as AddressInfo).port}` })
+  const host = new ServedNode(node)
+  t.teardown(() => host.close())
+  await once(peer, 'connection')
+  await host.open({ socket: null, http: { address: '127.0.0.1', port: 0, write: true, names: [] } }, null)
+  const port = Number(new URL(host.url ?? '').port)
+  t.deepEqual(await told(port, '/ready'), [503, { ready: false, why: 'the host is catching up with its peers' }])
+  t.deepEqual(await told(port, '/alive'), [200, { alive: true }])
+  peer.close()
+  for (const socket of sockets) socket.destroy()
+  await new Promise((resolve) => node.on('backoff', resolve))
+  t.deepEqual(await told(port, '/ready'), [200, { ready: true }])
 })
 
 test('a host whose store is closed is neither alive nor ready nor healthy', async (t) => {

@@ -28,8 +28,16 @@ export interface Dialling {
 
 export class Contact {
   #link: Link | null = null
+  #reachedAt: number
 
-  constructor(readonly id: string | null, readonly dialling: Dialling | null = null) {}
+  constructor(readonly id: string | null, now: number, readonly dialling: Dialling | null = null) {
+    this.#reachedAt = now
+  }
+
+  /** When the peer was last heard. If it has never greeted: when this host began to try. */
+  get reachedAt(): number {
+    return this.#link?.isGreeted === true ? this.#link.heartbeat.heardAt : this.#reachedAt
+  }
 
   /** Null while there is no stream. */
   get link(): Link | null {
@@ -46,6 +54,7 @@ export class Contact {
   }
 
   use(link: Link): void {
+    this.#reachedAt = this.reachedAt
     this.#link = link
   }
 

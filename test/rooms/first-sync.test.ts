@@ -1,0 +1,94 @@
+/**
+ * Tests that a room's clients get in only when it has its peers' data, and that a dead address is no outage.
+ */
+import test from 'tape'
+import { ignore } from '../../lib/base/pull.js'
+import { replicate } from '../../lib/entries/stream.js'
+import { connectionOf, wire } from '../client/wire.js'
+import { minute, second, World, type Host } from './world.js'
+
+type Scene = { world: World; edge: Host; centre: Host; line: { isDown: boolean } }
+
+/** The centre has counted 7 in the room `acme`, and forbids the room `local`. The edge dials it. */
+async function sceneOf(isDown: boolean): Promise<Scene> {
+  const world = new World()
+  const [edge, centre, line] = [await world.start('edge'), await world.start('centre'), { isDown }]
+  await centre.add(7, 'acme')
+  const connect = async () => {
+    if (line.isDown) throw new Error('the line is down')
+    const [near, far] = wire(world.clock, () => 50)
+    replicate(centre.rooms, connectionOf(far), { allow: (name) => name !== 'local', onEnd: ignore })
+    return connectionOf(near)
+  }
+  const listen = () => Promise.reject(new Error('this transport only dials'))
+  edge.rooms.on('refused', ignore).connect('net://centre', { transports: { net: { connect, listen } } }).status.subscribe(ignore)
+  return { world, edge, centre, line }
+}
+
+/** Connects a client that subscribes to the counter `n`. Returns a function that lists what it was told. */
+async function visit({ world, edge }: Scene, name: string): Promise<() => unknown[]> {
+  const [near, far] = wire(world.clock, () => 1)
+  let text = ''
+  near.onData = (data) => {
+    text += Buffer.from(data ?? []).toString()
+    if (text.endsWith('{"ping":true}\n\n')) near.send('{}\n\n')
+  }
+  near.send('{"want":["counter","n",0]}\n\n')
+  edge.rooms.accept(name, connectionOf(far), { create: true })
+  // The rooms import this too, which takes real time.
+  await import('../../lib/client/server/server.js')
+  type Message = { b?: string; visit?: string; partial?: boolean; is?: [unknown, boolean, [string, number, number?][]][] }
+  return () =>
+    text.split('\n\n').slice(0, -1).map((one) => JSON.parse(one) as Message).flatMap(({ b, visit, partial, is = [] }) => [
+      ...is.map(([, , rows]) => rows[0]?.[2] ?? 0),
+      ...(b ?? partial ?? visit) === undefined ? [] : [b ?? (partial === true ? 'partial' : 'whole')]
+    ])
+}
+
+test("shows a client the peer's data first, when its room is new here", async (t) => {
+  const scene = await sceneOf(false)
+  const told = [await visit(scene, 'acme'), await visit(scene, 'new'), await visit(scene, 'local')]
+  await scene.world.run(2 * second)
+  t.deepEqual(told.map((one) => one()), [['whole', 7], ['whole', 0], ['whole', 0]])
+})
+
+test('lets a waiting client into an empty room when the peer comes back', async (t) => {
+  const scene = await sceneOf(true)
+  const told = [await visit(scene, 'acme'), await visit(scene, 'new')]
+  await scene.world.run(100)
+  scene.line.isDown = false
+  await scene.world.run(4 * second)
+  t.deepEqual(told.map((one) => one()), [['whole', 7], ['whole', 0]])
+})
+
+test('waits half a minute for a dead address, once for all rooms, and says when the data has come', async (t) => {
+  const scene = await sceneOf(true)
+  const { world, line } = scene
+  await world.run(24 * second)
+  const early = await visit(scene, 'acme')
+  await world.run(6 * second)
+  t.deepEqual(early(), ['sync'])
+  const told = [await visit(scene, 'acme'), await visit(scene, 'new')]
+  await world.run(200)
+  t.deepEqual(told.map((one) => one()), [['partial', 0], ['partial', 0]])
+  line.isDown = false
+  await world.run(2 * minute)
+  t.deepEqual(told.map((one) => one().slice(-2)), [[7, 'whole'], [0, 'whole']])
+})
+
+test('counts the half minute from the loss of the peer, and does not wait when the room has data', async (t) => {
+  const scene = await sceneOf(false)
+  const { world, edge, centre, line } = scene
+  await edge.add(1, 'acme')
+  await world.run(5 * minute)
+  line.isDown = true
+  await world.wait(centre.close())
+  await world.run(second)
+  const [known, early] = [await visit(scene, 'acme'), await visit(scene, 'new')]
+  await world.run(200)
+  t.deepEqual(known(), ['partial', 8])
+  await world.run(30 * second)
+  const late = await visit(scene, 'new')
+  await world.run(200)
+  t.deepEqual([early(), late()], [['sync'], ['partial', 0]])
+})
