@@ -9,6 +9,7 @@
  */
 import type { Did, Do, WireWrite } from '../../protocol/wire/client-messages.js'
 import type { Session } from '../../protocol/sync/session.js'
+import { isGossipError } from '../../base/errors.js'
 import { isObject, type Json } from '../../base/json.js'
 import { isCount } from '../../base/limits.js'
 import type { Store } from '../../host/store/store.js'
@@ -86,7 +87,14 @@ export class WriteForwarder {
     const { store, store: { replica } } = this
     const session = this.links.session(host)
     if (session === undefined || !replica.isWritable || replica.signing !== null) return
-    const did = this.visits.take(writes, new ClientWrites(store, session.permit, true)) as Json
+    let did: Json
+    try {
+      did = this.visits.take(writes, new ClientWrites(store, session.permit, true)) as Json
+    } catch (error) {
+      // The store has closed, or its journal has failed, perhaps amid these writes. The client asks again.
+      if (isGossipError(error)) return
+      throw error
+    }
     const answer = { id, did, author: replica.own.id, seq: replica.own.held.have }
     if (replica.writer === null) return this.links.send(host, answer)
     replica.writer.flush((error) => {
