@@ -9,7 +9,7 @@ export class FakeClient {
   text = ''
   readonly end: End
 
-  constructor(server: Server, address: string | null = null) {
+  constructor(server: Pick<Server, 'dial'>, address: string | null = null) {
     this.end = server.dial({ client: 'default' }, address) as End
     this.end.onData = (data) => {
       this.text += data === null ? '' : Buffer.from(data).toString()
@@ -29,7 +29,7 @@ export class FakeClient {
   }
 }
 
-export async function fakeOf(world: World, server: Server, address?: string): Promise<FakeClient> {
+export async function fakeOf(world: World, server: Pick<Server, 'dial'>, address?: string): Promise<FakeClient> {
   const fake = new FakeClient(server, address)
   await world.run(200)
   return fake

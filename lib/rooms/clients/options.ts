@@ -30,4 +30,6 @@ export interface Clients {
   dismiss(name: string): void
   /** Answers the writes that were made, and then disconnects all clients. */
   close(): void
+  /** Resolves when the clients that `close` has disconnected have read their byes, or are too slow. */
+  drained(): Promise<unknown>
 }

@@ -26,6 +26,7 @@ export class RoomClients implements Clients {
   /** The room servers that have clients, each with its part of `size`. */
   readonly #inUse = new Map<RoomServer, number>()
   readonly #pace: LoadPace
+  #closed: RoomServer[] = []
 
   constructor(private readonly rooms: Rooms) {
     this.#pace = new LoadPace(rooms.limits.allLoadsPerSecondMax)
@@ -54,7 +55,12 @@ export class RoomClients implements Clients {
   }
 
   close(): void {
-    for (const server of [...this.#inUse.keys()]) server.close()
+    this.#closed = [...this.#inUse.keys()]
+    for (const server of this.#closed) server.close()
+  }
+
+  drained(): Promise<unknown> {
+    return Promise.all(this.#closed.map((server) => server.drained()))
   }
 
   #serverOf(name: string): RoomServer | undefined {
