@@ -7,11 +7,13 @@ import { mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'n
 import { connect, createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
+import { createStore } from '../../index.js'
 import { createNode } from '../../lib/entries/node.js'
 import { records } from '../../lib/entries/records.js'
-import { createKeys, signed } from '../../lib/entries/signed.js'
+import { createKeys, followGraph, signed } from '../../lib/entries/signed.js'
 import { env, program } from '../support/built.js'
 import { deadlineMs } from '../support/deadline.js'
+import { chunksOf } from '../support/exports.js'
 import { freePort } from '../support/loopback.js'
 import { Process, until } from '../support/processes.js'
 import { openToday } from '../support/released.js'
@@ -163,6 +165,27 @@ test("shows a stranger's post as one line of plain text, hides malformed ones, a
   await type(ann, `block ${keys.id}\npeople`, /is blocked/)
   await type(ann, 'timeline', /No posts yet/)
   await type(ann, `unblock ${keys.id}\nfollow ${keys.id}`, /👩‍🍳\n/)
+})
+
+test("serves all of a member's friends, although they are more than the default reachMax", async (t) => {
+  const [folder, keys, graph] = [await Folder.enter(t), await createKeys(), followGraph()]
+  await folder.startPub(keys.id)
+  const member = createNode({ signed: await signed({ keys, follow: graph }), net: 'lunch', connect: folder.address })
+  const otherPub = createNode({ signed: await signed({ keys: await createKeys(), follow: 'all' }), net: 'lunch' })
+  t.teardown(() => Promise.all([member, otherPub].map((node) => closeAtEnd(node))))
+  const friendCount = 501
+  for (let i = 0; i < friendCount; i += 1) {
+    const friendKeys = await createKeys()
+    const friend = createStore({ signed: await signed({ keys: friendKeys, follow: [] }), net: 'lunch' })
+    records(friend, 'post/').insert({ text: 'Soup at noon?' })
+    await otherPub.store.importFrom(await chunksOf(friend))
+    await closeAtEnd(friend)
+    graph.follow(friendKeys.id)
+  }
+  otherPub.connect(folder.address)
+  const posts = records(member.store, 'post/')
+  await until('the member has the post of each friend', () => posts.value.length === friendCount)
+  t.equal(posts.value.length, friendCount)
 })
 
 test('names the cause of each mistake, and keeps the secret key private', async (t) => {
