@@ -57,6 +57,7 @@ export function overIp({ scheme, lookup, serve, dial }: OverIp): Transport {
     check: (uri) => {
       readIp(uri, scheme)
     },
+    leadsTo: (resolved, listener) => leadsTo(readIp(resolved, scheme), readIp(listener, scheme)),
     reach(advertised, { remoteAddress }) {
       const { host, port } = readIp(advertised, scheme)
       return writeIp(scheme, reached(host, remoteAddress), port)
@@ -85,6 +86,14 @@ export function reached(advertised: string, remote: string | undefined): string 
     throw new GossipError('ERR_OPTION', `${advertised} is a loopback address of another machine. Set advertise there.`)
   }
   return advertised
+}
+
+type Endpoint = { host: string; port: number }
+
+/** Whether a dial of `host` and `port` goes straight to a listener of this machine. */
+export function leadsTo({ host, port }: Endpoint, listener: Endpoint): boolean {
+  const isListenedAt = [host, '0.0.0.0', '::'].includes(listener.host) || (isLoopback(host) && isLoopback(listener.host))
+  return port === listener.port && isListenedAt && isOwnAddress(host)
 }
 
 /** Whether an address belongs to one of this machine's interfaces. */

@@ -3,9 +3,9 @@
  * and its hosts change over time.
  */
 import test, { type Test } from 'tape'
-import { memory, tcp, type GossipNode, type Lookup, type Transport } from '../../lib/entries/node.js'
+import { memory, tcp, ws, type GossipNode, type Lookup, type Transport } from '../../lib/entries/node.js'
 import { codeOf } from '../support/stores.js'
-import { next, nodeOf, until } from '../support/nodes.js'
+import { listening, loopback, next, nodeOf, told, until } from '../support/nodes.js'
 
 /** Creates a network in memory in which `memory://service` resolves to the current `hosts`. */
 function service(): Transport & { hosts: string[] } {
@@ -42,6 +42,38 @@ test('connects and keeps all replicas behind a service name, whichever starts fi
   await until('each has a link to each', () => [first, ...others].every((node) => hostsOf(node).length === 5))
   t.deepEqual([first, ...others].map(hostsOf), ['b,c,d', 'a,c,d', 'a,b,d', 'a,b,c'])
   await until('and keeps it', () => [first, ...others].every((node) => node.peers().every(({ kept }) => kept)))
+})
+
+test('stops connecting to itself when a DNS name lists only its own address', async (t) => {
+  const counts = { lookups: 0, connections: 0 }
+  const lookup: Lookup = (_name, _options, cb) => {
+    counts.lookups += 1
+    cb(null, [{ address: '127.0.0.1', family: 4 }])
+  }
+  const real = tcp({ lookup })
+  const connect: Transport['connect'] = (uri, signal) => {
+    counts.connections += 1
+    return real.connect(uri, signal)
+  }
+  const limits = { backoffMsMin: 1, backoffMsMax: 2 }
+  const node = nodeOf(t, 'a', { listen: loopback, transports: { tcp: { ...real, connect } }, limits })
+  const reports = told(node, 'backoff')
+  await listening(node)
+  node.connect((node.info() ?? '').replace('127.0.0.1', 'own.test'))
+  await until('it has resolved the name often', () => counts.lookups > 20)
+  t.deepEqual([counts.connections, reports.length], [8, 4])
+})
+
+test('takes an address for its own only if that has the port of a listener, and belongs to this machine', (t) => {
+  for (const [scheme, transport] of Object.entries({ tcp: tcp(), ws: ws() })) {
+    const leadsTo = (dialled: string, listener: string): unknown =>
+      transport.leadsTo?.(`${scheme}://${dialled}`, `${scheme}://${listener}`)
+    t.deepEqual(['127.0.0.1:7', 'localhost:7'].map((dialled) => leadsTo(dialled, '0.0.0.0:7')), [true, true])
+    const balancers = ['127.0.0.1:8', '192.0.2.77:7', 'balancer.test:7']
+    t.deepEqual(balancers.map((dialled) => leadsTo(dialled, '0.0.0.0:7')), [false, false, false])
+    t.equal(leadsTo('127.0.0.1:7', '192.0.2.77:7'), false, 'a proxy on another interface')
+  }
+  t.end()
 })
 
 test('stops expecting a replica when the service name no longer leads to it', async (t) => {
