@@ -165,7 +165,7 @@ const topics = {
   query: ['counter', '', 2, { order: 'value', descending: true, after: null }]
 }
 
-const hello = { visit: 'v', server: 's~1', now: 1_700_000_000_000, pingMs: 5_000, f: ['edit', 'query'] }
+const hello = { visit: 'v', server: 's~1', now: 1_700_000_000_000, pingMs: 5_000, f: ['edit', 'query', 'has'], user: 'u' }
 
 /** A page that uses each sort of handle, and whose server says only what the test tells it to. */
 async function pageOf(world: World): Promise<{ page: Page; say: (message: unknown) => void; use: () => unknown }> {
@@ -210,7 +210,8 @@ test(`a client stays usable when its server sends odd values ${replay}`, slow, a
     rows(topics.query, ['c1', 0, 5], ['c2', 0, 4]),
     { did: [['v', 1, 'ERR_RIGHT']], no: [['here/', 'ERR_RIGHT']] },
     { cannot: [[topics.query, 'ERR_FULL']], time: [hello.now, hello.now], ping: true },
-    { b: 'close' }
+    { did: [['v', 3]], made: ['t~1', 2], has: ['t~1'] },
+    { b: 'close', last: 1 }
   ]
   const failures: unknown[] = []
   for (const odd of variantsOf(answers)) {
