@@ -6,7 +6,7 @@ import { records } from '../../lib/entries/records.js'
 import { play } from '../groups/world/world.js'
 import { slow } from '../support/slow.js'
 import { refuses } from '../support/thrown.js'
-import { titles } from './lists.js'
+import { idOf, titles } from './lists.js'
 
 test('lets a start insert its known default rows when the group is gone', (t) => play(async (world) => {
   const { ann, id } = await world.family()
@@ -18,6 +18,19 @@ test('lets a start insert its known default rows when the group is gone', (t) =>
   t.deepEqual(['kept', 'deleted'].map(insertDefault), ids)
   refuses(t, () => insertDefault('new'), 'ERR_RIGHT', 'a row that must be written')
   t.equal(titles(list), 'kept')
+}))
+
+test('reports no error when a group that has ended still holds replaced text', (t) => play(async (world) => {
+  const { ann, id } = await world.family()
+  const store = await ann.groups.open(id)
+  const errors: unknown[] = []
+  store.on('error', (error) => errors.push(error))
+  store.register(`card/${idOf(1)}`).write({ title: 'old' })
+  store.register(`card/${idOf(1)}.title`).write(['new'])
+  await ann.groups.end(id)
+  const list = records(store, 'card/')
+  await world.sleep(100)
+  t.deepEqual([titles(list), errors], ['new', []])
 }))
 
 test(
