@@ -44,9 +44,14 @@ export function hashOfPair(first: number, second: number): number {
   return combine(combine(listSeed ^ 2, first), second)
 }
 
+/** The hash of an empty `removed`. */
+const hashOfNone = /* @__PURE__ */ hashOf({})
+
 /** The hash of a cell's content. */
 export function hashSaid(kind: Kind, { body, part, expire }: Change): number {
-  const hash = kind.hash?.(body, part) ?? hashOf(kind.encode(body, part))
+  // A fast path for the most common cell of a set, which only adds.
+  const isAdd = typeof body === 'number' && part !== '' && kind.kind === 'set'
+  const hash = isAdd ? hashOfPair(hashOfNumber(body), hashOfNone) : hashOf(kind.encode(body, part))
   return expire === null ? hash : combine(hash, hashOfNumber(expire))
 }
 

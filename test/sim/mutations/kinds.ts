@@ -88,7 +88,7 @@ export const kindMutations: readonly Mutation[] = [
     options: { kinds: true, sweeps: true },
     patches: [replace('what a sweep of a set covers', () =>
       function(name, have, own) {
-        return this.clear(name, have, own)
+        return this.kind.clear(name, have, own)
       })]
   },
   {
