@@ -33,7 +33,7 @@ export class Kinds {
     bounds: Limits,
     /** The counter of safe integers comes first. */
     readonly counters: Counters,
-    /** The kinds that the host's optional features bring (see `parts.ts`), such as registers. */
+    /** The other built-in kinds: registers, sets, and perhaps events. */
     own: readonly AddedKind[],
     /** The kinds from the option `kinds`. */
     readonly added: readonly AddedKind[]

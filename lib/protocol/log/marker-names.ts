@@ -1,8 +1,8 @@
 /**
  * Names the kinds of markers. A *marker* is a change that a deletion leaves until the name expires.
  *
- * A marker has the deleted name, and the deleted kind after a `-`. So hosts that cannot delete
- * forward markers as an unknown kind.
+ * A marker has the deleted name, and the deleted kind after a `-`. So a host that does not know
+ * that kind forwards its markers as another unknown kind.
  */
 
 /** Whether the names of a kind can be deleted. Part of the protocol. */

@@ -1,6 +1,6 @@
 /**
  * Tests that registers read their values back from a journal, which they split without parsing, and
- * that a page takes the bodies of the kinds that it lacks.
+ * that a page takes the bodies of the kinds that it does not read.
  */
 import test from 'tape'
 import { link, type Json } from '../../../index.js'
@@ -40,7 +40,7 @@ test('restores a value of millions of strings when bodyBytesMax allows it', slow
   t.end()
 })
 
-test('takes the largest register and a large clear when a page has neither kind', (t) => {
+test('takes the largest register and a large clear when a page has handles for neither', (t) => {
   const [clock, limits] = [new Clock(), { bodyBytesMax: 100, depthMax: 3 }]
   const server = storeAt(clock, 'server', { limits })
   server.register('long').write('x'.repeat(98))
