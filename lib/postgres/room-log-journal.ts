@@ -34,7 +34,7 @@ export class RoomLogJournal implements Journal {
   #isDormant = false
   #shrinkAt = -Infinity
   #shrinkFailures = 0
-  #erasures = 0
+  #drops = 0
 
   constructor(readonly name: string, private readonly context: LogContext) {}
 
@@ -162,8 +162,8 @@ export class RoomLogJournal implements Journal {
   }
 
   async #store(log: RoomLog, core: Core): Promise<void> {
-    if (core.replica.erasures.count !== this.#erasures) log.noteUnfollowed()
-    this.#erasures = core.replica.erasures.count
+    if (core.replica.log.drops !== this.#drops) log.noteUnfollowed()
+    this.#drops = core.replica.log.drops
     const hasAppended = await log.append()
     if (this.#mustExist && !log.isPresent) await log.create()
     // A success would make the room writable again.

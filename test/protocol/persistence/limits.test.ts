@@ -25,6 +25,19 @@ edge('diskRetryMs', 'a journal that could not be written is tried again after so
   t.deepEqual([turns, store.counter('x').increment().value], [['unwritable', 'writable'], 2])
 })
 
+edge('scrubMs', 'a journal is scrubbed in the last tenth of 24 times that time after a value was overwritten', (t) => {
+  const clock = new Clock()
+  let scrubs = 0
+  const journal = Object.assign(new Shelf(new Chance(1)).open(clock), { scrub: () => void (scrubs += 1) })
+  const register = storeAt(clock, 'a', { journal, limits: { scrubMs: 1_000 } }).register('x')
+  register.write(1)
+  register.write(2)
+  clock.run(24 * 899)
+  t.equal(scrubs, 0)
+  clock.run(24 * 101)
+  t.equal(scrubs, 1)
+})
+
 edge('scrubMs', 'a journal is scrubbed in the last tenth of that time after a value was cleared', (t) => {
   const clock = new Clock()
   let scrubs = 0
