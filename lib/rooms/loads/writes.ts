@@ -3,7 +3,7 @@
  */
 import type { Core } from '../../host/core/core.js'
 import type { Change } from '../../protocol/log/change.js'
-import { isTransient } from '../../protocol/log/transient.js'
+import { isLasting } from '../../protocol/log/transient.js'
 import { isDoubtful } from '../../protocol/replica/acceptance.js'
 import { anchorKind, isHiddenKind } from '../../protocol/replica/name-visibility.js'
 import { AwaitedWrites, holds, lastWrites, type Counts, type Writes } from '../../protocol/sync/holding.js'
@@ -15,13 +15,13 @@ export type Vector = Record<string, number>
 /** `written` has the last data of each chosen or imported author. `isEmpty` means that no author has data. */
 export type Measure = { readonly written: Vector; readonly isEmpty: boolean }
 
-/** *Data* is what a deleted copy would lose: no event, anchor or transient change. */
+/** *Data* is what a deleted copy would lose: no event, no anchor, and only what `isLasting`. */
 export function isData(change: Change): boolean {
-  return !isHiddenKind(change.name.kind) && !isTransient(change)
+  return !isHiddenKind(change.name.kind) && isLasting(change)
 }
 
 export function isDataOrEvent(change: Change): boolean {
-  return change.name.kind !== anchorKind && !isTransient(change)
+  return change.name.kind !== anchorKind && isLasting(change)
 }
 
 export function measure(core: Core, isChosen: (host: string) => boolean): Measure {

@@ -15,8 +15,8 @@ test('prove reports whether a peer holds the same content of a name, including v
   for (const { store } of hosts) {
     store.counter('calls').increment()
     store.set('calls').add(store.host)
-    store.register('motd').write(store.host)
   }
+  a.store.register('motd').write('a')
   network.run(1_000)
   const ask = async (name: string): Promise<[string, boolean, boolean][]> => {
     const proving = a.store.prove(name)
