@@ -127,6 +127,8 @@ for (const [what, more] of [['the name of each', eachByName], ['the name of the 
       }
       // One after the other, each once the one before is ready.
       for (const replica of replicas) await replica.start()
+      // A pod is not ready while it catches up with a peer that has just come.
+      await until('the first pod is ready', async () => (pods.probe('pull-gossip-0', '/ready') === null ? true : null))
       t.deepEqual(['/alive', '/ready'].map((path) => pods.probe('pull-gossip-0', path)), [null, null], 'probes')
       await write(replicas)
       await agree('at first')
