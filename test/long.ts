@@ -14,6 +14,7 @@ import { behaviours, siegeOf, type Behaviour } from './host/attack/sybils.js'
 import { holdsProperties, testFiles } from './runner/plan.mjs'
 import { checkedNetwork } from './sim/checked-networks.js'
 import { mortalHistory } from './sim/expiring-names.js'
+import { misfortuneHistory } from './sim/misfortunes.js'
 import { runSchedule } from './sim/schedule.js'
 import { theftHistory } from './sim/forged-authors.js'
 
@@ -102,6 +103,12 @@ const sorts: readonly Sort[] = [
     share: 1,
     faults: mortalHistory,
     replay: (seed) => `npm run sim -- --history mortal --seed ${seed}`
+  },
+  {
+    name: 'histories of lasting misfortunes',
+    share: 1,
+    faults: misfortuneHistory,
+    replay: (seed) => `npm run sim -- --history misfortune --seed ${seed}`
   },
   {
     name: 'histories with thieves',

@@ -10,6 +10,7 @@ import { latest, momentOf } from '../../lib/protocol/log/expire-time.js'
 import type { Expire } from '../../lib/protocol/log/expire-time.js'
 import type { Host } from './host.js'
 import { History } from './history.js'
+import { withIdleFaults } from './idle.js'
 
 export type MortalOptions = {
   /** How long cuts may last, as a share of the grace. */
@@ -49,9 +50,9 @@ export function mortalHistory(
     const faults = rests ? [] : world.differences()
     if (faults.length > 0) return faults
   }
-  if (!rests) return world.failures()
+  if (!rests) return withIdleFaults(world.failures(), world)
   world.run(restMs)
-  return [...world.differences(), ...world.failures()]
+  return withIdleFaults([...world.differences(), ...world.failures()], world)
 }
 
 class Mortals extends History {

@@ -73,12 +73,7 @@ class Importers {
   private export(host: SimHost): string {
     const to = this.chance.pick(this.hosts.filter((other) => other !== host))
     const isOlder = this.chance.odds(0.3)
-    const exported = new Export(replicaOf(host.store), {})
-    void exported['publish']()
-    const lines: string[] = []
-    exported['next']((text) => lines.push(...(text ?? '').split('\n')), () => {})
-    const imported = new Import(replicaOf(to.store), {}, () => Promise.resolve())
-    for (const line of lines) void imported['line'](isOlder ? line.replace(/,"(starts|was)":.*/, '}') : line)
+    importLines(to, exportedLines(host).map((line) => (isOlder ? line.replace(/,"(starts|was)":.*/, '}') : line)))
     return `exports${isOlder ? ' without timelines' : ''} to ${to.name}`
   }
 
@@ -92,6 +87,26 @@ class Importers {
     ends[0].sink(carried(ends[1].source))
     ends[1].sink(carried(ends[0].source))
   }
+}
+
+/** Exports a host without waiting for promises. */
+export function exportedLines({ store }: SimHost): string[] {
+  const exported = new Export(replicaOf(store), {})
+  void exported['publish']()
+  const lines: string[] = []
+  const take = (text: string | null): void => {
+    if (text === null) return
+    lines.push(...text.split('\n'))
+    exported['next'](take, () => {})
+  }
+  exported['next'](take, () => {})
+  return lines
+}
+
+/** Imports the lines of an export without waiting for promises. */
+export function importLines({ store }: SimHost, lines: readonly string[]): void {
+  const imported = new Import(replicaOf(store), {}, () => Promise.resolve())
+  for (const line of lines) void imported['line'](line)
 }
 
 export function importersHistory(seed: number): string[] {

@@ -13,6 +13,7 @@ import type { Replica } from '../../lib/protocol/replica/replica.js'
 import type { Session } from '../../lib/protocol/sync/session.js'
 import { keyOf, type Host } from './host.js'
 import { History } from './history.js'
+import { withIdleFaults } from './idle.js'
 import { hello } from './world.js'
 import { flip } from '../support/corrupt-cell.js'
 
@@ -42,7 +43,8 @@ export function doubleHistory(seed: number): string[] {
     town.run(mendMs / 5)
     town.look()
   }
-  return [...stale, ...town.differences(), ...town.miscounts(), ...town.uncounted(), ...town.stale(), ...town.faults]
+  const faults = [...stale, ...town.differences(), ...town.miscounts(), ...town.uncounted(), ...town.stale(), ...town.faults]
+  return withIdleFaults(faults, town)
 }
 
 class Town extends History {

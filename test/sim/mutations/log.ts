@@ -15,7 +15,7 @@ export const logMutations: readonly Mutation[] = [
   },
   {
     name: 'excess ranges are joined to the prefix',
-    seed: 439,
+    seed: 69,
     options: { rangesMax: 2, audit: false },
     patches: [replace('how a range of seqs is added', (real) =>
       function(from, to, max) {
@@ -36,6 +36,16 @@ export const logMutations: readonly Mutation[] = [
         this.reset(this.have)
         for (const range of lowest) real.call(this, ...range, Infinity)
         return moved
+      })]
+  },
+  {
+    name: 'a range that is forgotten immediately counts as news',
+    seed: 1,
+    history: 'misfortune',
+    patches: [replace('how a range of seqs is added', (real) =>
+      function(from, to, max) {
+        const wasHeld = this.holds(from, to)
+        return real.call(this, from, to, max) || !wasHeld
       })]
   },
   {
