@@ -14,18 +14,20 @@ const { isArray } = Array
 /** Throws if the text is not JSON, or if a field that this version knows has a wrong form. */
 export function parseAnswer(text: string): Answer & Partial<Hello> {
   const message: Record<string, unknown> = { ...parseJson(text) as object }
-  const { visit, is = [], did = [], no = [], cannot = [], time = [0, 0], made = ['', 0], has = [], b = '', last: taken = 0 } =
-    message
-  const isValid = !isNestedBeyond(message, levelsMax) && isString(b) && isNumber(taken) &&
-    (visit === undefined || isHello(message)) &&
+  const { visit, is = [], did = [], no = [], cannot = [], time = [0, 0] } = message
+  const isValid = !isNestedBeyond(message, levelsMax) && hasValidNotes(message) && (visit === undefined || isHello(message)) &&
     areTuples(is, ([topic, , rows]) => isArray(topic) && areTuples(rows, (row) => isRow(topic[0], row))) &&
     areTuples(did, ([, last, code = '']) => (last === null || isNumber(last)) && isString(code)) &&
     areTuples(no, ([name, code]) => isString(name) && isString(code)) &&
     areTuples(cannot, ([, code]) => isString(code)) &&
-    areTuples([made], ([author, seq]) => isString(author) && isCount(seq)) && isArray(has) &&
     areTuples([time], ([askedAt, answeredAt]) => isNumber(askedAt) && isNumber(answeredAt))
   if (!isValid) throw new TypeError('a field has a wrong form')
   return message
+}
+
+/** Checks what a server says about itself. */
+function hasValidNotes({ b = '', last = 0, made = ['', 0], has = [] }: Record<string, unknown>): boolean {
+  return isString(b) && isCount(last) && isArray(has) && areTuples([made], ([author, seq]) => isString(author) && isCount(seq))
 }
 
 function isHello({ visit, server, now, pingMs, f = [], user = '' }: Record<string, unknown>): boolean {
