@@ -52,6 +52,14 @@ test("reports a user's writes, and sends only the next user's, when that one log
   t.deepEqual([page.client.counter('unsent').value, page.client.status.value.pending], [0, 0])
 })
 
+test('reports the replaced writes to a register too when another user logs in', async (t) => {
+  const scene = await loginOf('ann')
+  scene.page.dispatch('offline')
+  for (const version of [1, 2]) scene.page.client.register('note').write(version)
+  await logIn(scene, 'bob')
+  t.deepEqual(scene.page.told('refused'), ['refused note ERR_RIGHT', 'refused note ERR_RIGHT'])
+})
+
 for (const [before, after] of [['ann', 'ann'], [undefined, 'ann'], ['ann', undefined]]) {
   test(`sends the writes of ${before ?? 'a guest'} when the page connects again as ${after ?? 'a guest'}`, async (t) => {
     const scene = await loginOf(before)
