@@ -4,7 +4,7 @@
 import type { GivenLimits } from '../../../index.js'
 import { isGossipError } from '../../base/errors.js'
 import { register, set } from '../../entries/kinds.js'
-import { bounds, deleteAll, keepNode, type BasicStore, type KeptNode, type SmallNode } from '../../entries/browser.js'
+import { bounds, keepNode, type BasicStore, type KeptNode, type SmallNode } from '../../entries/browser.js'
 import { followGraph, signed } from '../../entries/signed.js'
 import type { FollowGraph, FollowWarning, Identity, Keys, Signed } from '../../entries/signed.js'
 import { PhotoRows } from '../shared/photo-rows.js'
@@ -120,7 +120,7 @@ export class Account {
   /** Only these keys can delete the posts, so they stay until the pub has the deletions. */
   async #deleteAtPub({ node, store, photoRows }: Session): Promise<void> {
     const deleteRows = async (): Promise<void> => {
-      for (const prefix of [...this.#sharedPrefixes, `${this.identity}/`]) await deleteAll(store, { prefix })
+      for (const prefix of [...this.#sharedPrefixes, `${this.identity}/`]) await store.deleteAll({ prefix })
     }
     try {
       photoRows.deleteAccount()
