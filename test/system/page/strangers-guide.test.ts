@@ -96,6 +96,11 @@ test('shows friends of friends, threads, likes and hashtags, and blocks, also of
   t.ok(await ann.evaluate('document.documentElement.scrollWidth <= 360'), 'the page fits a phone')
 
   const before = await identityOf(ann)
+  await ann.evaluate('localStorage.clear()')
+  await ann.reload()
+  await says(ann, 'online, all sent')
+  t.equal(await identityOf(ann), before, 'a crash that loses localStorage does not lose the identity')
+
   await (await profile.newCDPSession(ann)).send('Storage.clearDataForOrigin', {
     origin: new URL(url).origin,
     storageTypes: 'all'
