@@ -6,6 +6,7 @@ import { latest, type Expire } from '../../protocol/log/expire-time.js'
 import { readRaw, type RawCell } from '../../protocol/persistence/raw-entries.js'
 import { ownerOf as identityOf } from '../../protocol/signed/identity.js'
 import { expiresByName } from '../../protocol/signed/content-rules.js'
+import { withoutCalls } from '../rows/owner.js'
 import { keyOf, lineText, RowBuilder, type RunHead } from '../rows/row.js'
 
 /** Returns the JSON of the rows; none for an empty room. */
@@ -16,7 +17,7 @@ export function rowsOf(entries: ReadonlyMap<string, string>, at: number): string
   const ends = endsOf(identityOf(owner) === null ? cells : cells.filter(({ kind }) => expiresByName(kind)))
   const hasExpiries = ends.size > 0 || cells.some(({ expire }) => expire !== null)
   const expiry = hasExpiries ? { graceMs: limits.graceMs, skewMsMax: limits.skewMsMax } : undefined
-  const rows = new RowBuilder(() => ({ at, owner, expiry }))
+  const rows = new RowBuilder(() => ({ at, owner: withoutCalls(owner), expiry }))
   for (const { kind, text, part, author, seq, expire, body, seal, place } of cells) {
     const headOf = (): RunHead => ({ author, kind, timeline: timelines.get(author), seal })
     const known = ends.get(keyOf(kind, text)) ?? null

@@ -5,11 +5,16 @@ import { lifeOf, readLife } from '../../protocol/persistence/entries.js'
 import { hostIn } from '../../protocol/persistence/raw-entries.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import { ownerOf as identityOf } from '../../protocol/signed/identity.js'
-import { graphMark } from '../../protocol/signed/seal-journal.js'
+import { callsMark, graphMark } from '../../protocol/signed/seal-journal.js'
 
 /** Returns what a journal has as its owner: the host, then `~` and a mode, such as `signed in NET`. */
 export function ownerOf(replica: Replica): string {
-  return readLife(lifeOf(replica)).owner as string
+  return withoutCalls(readLife(lifeOf(replica)).owner as string)
+}
+
+/** Rows keep no calls of `follow` and `block`, so their owner must not say that there are some. */
+export function withoutCalls(owner: string): string {
+  return owner.replace(callsMark, '')
 }
 
 /** Returns the part of an owner in which all servers must agree: all but the host's or device's name, and whom it follows. */

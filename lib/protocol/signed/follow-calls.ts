@@ -1,0 +1,80 @@
+/**
+ * Keeps the calls of `follow` and `block` in the journal, so that they outlast a restart.
+ *
+ *     f identity
+ *         true or false: whether the last call has followed the identity.
+ *
+ * A call needs an entry only while the option `follow` says otherwise. So an application that stores
+ * its own list takes each call over at its next start, and can then change that list as it likes.
+ */
+import { GossipError } from '../../base/errors.js'
+import type { JournalWriter } from '../persistence/writer.js'
+import { Follows } from './follows.js'
+import type { Identity } from './identity.js'
+
+export class FollowCalls {
+  /** What the option `follow` says. */
+  readonly #option: Follows
+  /** The calls that need an entry. */
+  readonly #kept = new Map<Identity, boolean>()
+  /** The identities whose entries may be out of date. */
+  readonly #unstored = new Set<Identity>()
+
+  /** `follows` has the option, and this object applies the journal's calls to it. */
+  constructor(private readonly follows: Follows) {
+    this.#option = new Follows(follows.isAll)
+    for (const identity of follows.exceptions) this.#option.set(identity, !follows.isAll)
+  }
+
+  get isEmpty(): boolean {
+    return this.#kept.size === 0
+  }
+
+  note(identity: Identity, isFollowed: boolean): void {
+    if (this.#option.has(identity) === isFollowed) this.#kept.delete(identity)
+    else this.#kept.set(identity, isFollowed)
+    this.#unstored.add(identity)
+  }
+
+  /** Notes a change of the option itself, which replaces any call. */
+  noteOption(identity: Identity, isFollowed: boolean): void {
+    this.#option.set(identity, isFollowed)
+    if (this.#kept.has(identity)) this.note(identity, isFollowed)
+  }
+
+  /**
+   * Applies the calls of a journal, unless there are newer ones.
+   *
+   * @throws GossipError `ERR_FULL` if the list would then exceed `followsMax`.
+   */
+  restore(stored: ReadonlyMap<Identity, boolean>, followsMax: number): void {
+    const { follows } = this
+    // These may be from the journal of an earlier store.
+    for (const identity of this.#kept.keys()) this.#unstored.add(identity)
+    const calls = [...stored].filter(([identity]) => !this.#unstored.has(identity))
+    let { size } = follows.exceptions
+    for (const [identity, isFollowed] of calls)
+      if (follows.has(identity) !== isFollowed) size += isFollowed === follows.isAll ? -1 : 1
+    if (size > followsMax) {
+      const problem = `the option follow and the journal's calls name ${size} identities, over followsMax ${followsMax}`
+      throw new GossipError('ERR_FULL', `${problem}; nothing was changed. List fewer, or raise that limit at every host.`)
+    }
+    for (const [identity, isFollowed] of calls) {
+      follows.set(identity, isFollowed)
+      // Tools open any journal with 'all', so only a list takes a call over.
+      if (!this.#option.isAll && this.#option.has(identity) === isFollowed) this.#unstored.add(identity)
+      else this.#kept.set(identity, isFollowed)
+    }
+  }
+
+  /** Schedules the entries that are out of date, and the owner's entry, which says whether there are any. */
+  store(writer: JournalWriter | null): void {
+    if (this.#unstored.size > 0) writer?.keepOwner()
+    for (const identity of this.#unstored) writer?.note(`f${identity}`, () => this.#kept.get(identity)?.toString() ?? null)
+    this.#unstored.clear()
+  }
+
+  *entries(): Generator<[key: string, value: string], void, undefined> {
+    for (const [identity, isFollowed] of this.#kept) yield [`f${identity}`, String(isFollowed)]
+  }
+}

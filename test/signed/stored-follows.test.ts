@@ -1,0 +1,129 @@
+/**
+ * Tests that the journal keeps the calls of `follow` and `block`.
+ */
+import test from 'tape'
+import { createStore, type Store } from '../../index.js'
+import { openJournal } from '../../lib/entries/journal.js'
+import { signed, type Signed, type SignedOptions } from '../../lib/entries/signed.js'
+import { Clock } from '../support/clock.js'
+import { scratchFolder } from '../support/scratch.js'
+import { ann, bob, carl, eve, hostOf, Machine, meet, net, type HostOptions, type Person } from './hosts.js'
+
+/** Ann's machine, beside a pub at which Bob has counted 1, Carl 10 and Eve 100. */
+class Scene {
+  readonly clock = new Clock()
+  readonly machine: Machine
+  readonly #pub = hostOf(this.clock, bob)
+
+  constructor(options: HostOptions) {
+    this.machine = new Machine(this.clock, ann, options)
+    for (const [i, one] of [bob, carl, eve].entries()) {
+      const host = hostOf(this.clock, one)
+      host.counter('n').increment(10 ** i)
+      meet(this.clock, host, this.#pub)
+    }
+  }
+
+  get me(): Signed {
+    return this.machine.host.me
+  }
+
+  sync(): number {
+    meet(this.clock, this.machine.host, this.#pub)
+    return this.machine.host.counter('n').value
+  }
+
+  /** Crashes, and returns what the next start has before it meets a peer. Without a list, it follows all. */
+  restart(follow?: Person[], options: HostOptions = {}): number {
+    this.clock.run(100)
+    this.machine.options = follow === undefined ? options : { ...options, follow }
+    return this.machine.restart().counter('n').value
+  }
+}
+
+test('keeps the data of a followed identity after a restart, until it is blocked', (t) => {
+  const scene = new Scene({ follow: [bob] })
+  scene.me.follow(carl.id)
+  t.deepEqual([scene.sync(), scene.restart([bob]), scene.restart([bob])], [11, 11, 11])
+  scene.me.block(carl.id)
+  t.deepEqual([scene.restart([bob]), scene.sync()], [1, 1])
+  t.end()
+})
+
+for (const follow of [undefined, [bob, carl, eve]]) {
+  test(`keeps a block after a restart with ${follow ? 'a list' : "'all'"}, until the identity is followed`, (t) => {
+    const scene = new Scene(follow ? { follow } : {})
+    scene.sync()
+    scene.me.block(eve.id)
+    t.deepEqual([scene.restart(follow), scene.sync()], [11, 11])
+    scene.me.follow(eve.id)
+    t.deepEqual([scene.restart(follow), scene.sync()], [11, 111])
+    t.end()
+  })
+}
+
+test('forgets a call once a start has a list that says the same', (t) => {
+  const scene = new Scene({ follow: [eve] })
+  scene.me.follow(bob.id)
+  scene.me.block(eve.id)
+  t.deepEqual([scene.sync(), scene.restart([bob]), scene.restart([eve]), scene.sync()], [1, 1, 0, 100])
+  t.end()
+})
+
+test("keeps a follow when a tool opens the journal with 'all' in between", (t) => {
+  const scene = new Scene({ follow: [] })
+  scene.me.follow(bob.id)
+  t.deepEqual([scene.sync(), scene.restart(), scene.restart([])], [1, 1, 1])
+  t.end()
+})
+
+test('names another net to older versions, so that they refuse the journal, only while it has calls', (t) => {
+  const scene = new Scene({ follow: [] })
+  const hasPlainNet = (): boolean => scene.machine.backup().get('o')?.includes(`~signed in ${net}"`) === true
+  scene.me.follow(bob.id)
+  t.notOk(hasPlainNet())
+  scene.restart([bob])
+  t.ok(hasPlainNet())
+  t.end()
+})
+
+/** Starts Ann's store on a file. `prepare` runs before the store opens. */
+async function start(
+  folder: string,
+  follow: SignedOptions['follow'],
+  prepare = (_: Signed): void => {}
+): Promise<{ me: Signed; store: Store }> {
+  const me = await signed({ keys: ann.keys, follow })
+  prepare(me)
+  return { me, store: createStore({ signed: me, net, journal: await openJournal(folder) }) }
+}
+
+/** Compacts and closes the store. Returns whether it has taken a write of Eve. */
+async function followsEve({ store }: { store: Store }): Promise<boolean> {
+  const hers = createStore({ signed: await signed({ keys: eve.keys, follow: [] }), net })
+  hers.counter('n').increment()
+  const lines: string[] = []
+  await hers.exportTo({ write: (line, done) => (lines.push(line), done()), end: (done) => done() })
+  const { kept } = await store.importFrom(lines.join(''), { onRefused() {} })
+  await store.compact()
+  await Promise.all([store.close(), hers.close()])
+  return kept > 0
+}
+
+test('keeps a call that precedes the start, also through a compaction, and lets it replace a stored one', async (t) => {
+  const folder = scratchFolder()
+  t.equal(await followsEve(await start(folder, 'all', (me) => me.block(eve.id))), false)
+  t.equal(await followsEve(await start(folder, 'all')), false)
+  t.equal(await followsEve(await start(folder, 'all', (me) => me.follow(eve.id))), true)
+  t.equal(await followsEve(await start(folder, 'all')), true)
+})
+
+test('refuses a start when the list and the stored calls together exceed followsMax', (t) => {
+  const scene = new Scene({ follow: [] })
+  scene.me.follow(eve.id)
+  scene.sync()
+  const limits = { followsMax: 3 }
+  t.throws(() => scene.restart([bob, carl], { limits }), /ERR_FULL.*4 identities/)
+  t.equal(scene.restart([bob], { limits }), 100)
+  t.end()
+})
