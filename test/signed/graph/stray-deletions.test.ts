@@ -1,0 +1,158 @@
+/**
+ * Tests that a host applies the deletions of a stray, and takes nothing else from it.
+ */
+import test from 'tape'
+import { records } from '../../../lib/entries/records.js'
+import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
+import { slow } from '../../support/slow.js'
+import { ann, bob, carl, eve, give, Hand, hostOf, link, record, type Person } from '../hosts.js'
+import { deletionHistory, postsAfterDeletion, strayAtPub } from './stray-deletions.js'
+
+for (const when of ['connected', 'offline', 'restarted', 'on another device'] as const) {
+  test(`serves no post after a new follow when a stray has deleted it, ${when}`, (t) => {
+    t.deepEqual(postsAfterDeletion(when), ['kept'])
+    t.end()
+  })
+}
+
+test("removes a stray's deleted post from the journal", (t) => {
+  const { world, pub, eves, posts } = strayAtPub()
+  posts().delete(posts().value[0]?.id ?? '')
+  world.meet(pub, eves)
+  const stored = [...pub.shelf.copy()].join()
+  t.deepEqual([stored.includes('my address'), stored.includes('kept')], [false, true])
+  t.end()
+})
+
+for (const isRestarted of [false, true]) {
+  test(`applies a stray's deletions of shared names when they come from ${isRestarted ? 'a new' : 'the same'} life`, (t) => {
+    const { world, pub, eves } = strayAtPub(({ store }) => {
+      for (const name of ['likes', 'visits']) store.counter(name).increment(5)
+      for (const name of ['tags', 'notes']) for (const tag of ['red', 'blue']) store.set(name).add(tag)
+      store.register('topic').write('soup')
+    })
+    pub.store.counter('likes').increment()
+    if (isRestarted) eves.restart({ follow: [], restored: true })
+    const { store } = eves
+    for (const name of ['likes', 'visits']) store.counter(name).increment(2)
+    store.set('tags').delete('red')
+    for (const [kind, name] of [['counter', 'likes'], ['set', 'notes'], ['register', 'topic']] as const)
+      store.delete({ kind, name })
+    world.meet(pub, eves)
+    pub.graph.follow(eve.id)
+    world.clock.run(100)
+    const handles = [pub.store.counter('likes'), pub.store.counter('visits'), pub.store.set('tags'), pub.store.set('notes')]
+    t.deepEqual([...handles, pub.store.register('topic')].map(({ value }) => value), [1, 5, ['blue'], [], undefined])
+    t.end()
+  })
+}
+
+test('stores and confirms nothing else of a stray, and gets it all after a new follow', (t) => {
+  const { world, pub, eves, posts } = strayAtPub()
+  const { cells } = pub.store.statistics()
+  world.link(pub, eves)
+  posts().delete(posts().insert({ text: 'brief' }))
+  posts().insert({ text: 'later' })
+  posts().update(posts().value[1]?.id ?? '', { text: 'edited' })
+  world.clock.run(1_000)
+  t.deepEqual([pub.store.statistics().cells, eves.store.peers()[0]?.obstacle], [cells, 'unfollowed'])
+  posts().delete(posts().value[0]?.id ?? '')
+  world.clock.run(1_000)
+  t.deepEqual([eves.store.peers()[0]?.obstacle, pub.store.coherent], ['unfollowed', true])
+  pub.graph.follow(eve.id)
+  world.clock.run(1_000)
+  t.deepEqual(records(pub.store, 'post/').value.map(({ text }) => text), ['edited', 'later'])
+  t.end()
+})
+
+test('sends many deletions in several frames, each once in a session, and then falls silent', (t) => {
+  const { world, pub, eves, posts } = strayAtPub((device) => device.post(150))
+  const { sentChanges } = eves.store.statistics()
+  for (const { id } of posts().value) posts().delete(id)
+  world.link(pub, eves)
+  world.clock.run(1_000)
+  const sent = eves.store.statistics().sentChanges - sentChanges
+  world.clock.run(120_000)
+  t.deepEqual([pub.held().length, sent, eves.store.statistics().sentChanges - sentChanges], [0, 2 * 152, sent])
+  t.end()
+})
+
+test('sends no deletion to a host that has pruned or blocked the identity', (t) => {
+  for (const call of ['prune', 'block'] as const) {
+    const { world, pub, eves, posts } = strayAtPub()
+    pub.graph[call](eve.id)
+    const { sentChanges } = eves.store.statistics()
+    posts().delete(posts().value[0]?.id ?? '')
+    world.meet(pub, eves)
+    t.equal(eves.store.statistics().sentChanges, sentChanges, call)
+  }
+  t.end()
+})
+
+test('sends no deletion that authorize hides from the peer', (t) => {
+  const { world, pub, eves, posts } = strayAtPub()
+  eves.restart({ follow: [], authorize: () => ({ read: () => false, write: true }) })
+  posts().delete(posts().value[0]?.id ?? '')
+  world.meet(pub, eves)
+  t.equal(pub.held().length, 2)
+  t.end()
+})
+
+test("ignores a stray's new values that a peer sends unasked, and refuses a forged deletion", (t) => {
+  const { world: { clock }, pub, eves } = strayAtPub(({ store }) => store.register(`${eve.id}/name`).write('Eve'))
+  const name = pub.store.register(`${eve.id}/name`)
+  const codes: string[] = []
+  pub.store.on('refused', ({ code }) => codes.push(code))
+  eves.store.register(`${eve.id}/name`).write('Spam')
+  const messages = record(clock, eves.store)
+  give(clock, pub.store, messages)
+  t.deepEqual([name.value, codes], ['Eve', []])
+  const cleared = messages.map((message) => ({ ...message, c: message.c.map((body) => (body as unknown[]).slice(0, 1)) }))
+  give(clock, pub.store, cleared)
+  t.deepEqual([name.value, codes], ['Eve', ['signature']])
+  t.end()
+})
+
+test('tells a stray up to which seq it holds each author, and tells no other peer', (t) => {
+  const { world: { clock }, pub, eves } = strayAtPub()
+  const toldTo = (one: Person): unknown[] =>
+    new Hand(clock, pub.store, one).heard.flat().filter((message) => 'stray' in Object(message))
+  const author = record(clock, eves.store)[0]?.author ?? ''
+  t.deepEqual([toldTo(eve), toldTo(carl)], [[{ stray: { [author]: 2 } }], []])
+  t.end()
+})
+
+test('ends the session when a message stray has 257 authors, but not when it has 256', (t) => {
+  const { world: { clock } } = strayAtPub()
+  const peersAfter = (length: number): boolean => {
+    const host = hostOf(clock, ann).on('error', () => {})
+    const hand = new Hand(clock, host, bob)
+    hand.say({ stray: Object.fromEntries(Array.from({ length }, (_, i) => [`${ann.id}/a~${i}`, 1])) })
+    clock.run(100)
+    return host.peers().some(({ connected }) => connected)
+  }
+  t.deepEqual([peersAfter(256), peersAfter(257)], [true, false])
+  t.end()
+})
+
+test('sends the deletions of a host without a journal at once', (t) => {
+  const { world: { clock }, pub } = strayAtPub()
+  const carls = hostOf(clock, carl, { follow: [] })
+  const name = `${carl.id}/name`
+  carls.register(name).write('Carl')
+  pub.graph.follow(carl.id)
+  link(carls, pub.store)
+  clock.run(500)
+  pub.graph.unfollow(carl.id)
+  clock.run(500)
+  carls.delete({ kind: 'register', name })
+  clock.run(20)
+  t.equal(pub.store.register(name).value, undefined)
+  t.end()
+})
+
+test("applies a stray's deletions, and loses no other post, in random histories", slow, (t) => {
+  const seeds = seedsOf(100)
+  t.deepEqual(faultsIn(seeds, deletionHistory), [], toldOf(seeds))
+  t.end()
+})
