@@ -132,7 +132,7 @@ test('shares each turn among all loads, and lets a small room pass the large one
 test('writes, scrubs and expires nothing until the load has ended', slow, async (t) => {
   const [host, calls] = [new Host(), [] as string[]]
   const expiring: Entry = ['c["counter","soon","","ann~1"]', `[${size + 1},${host.clock.date() + 1},[1,0]]`]
-  const removal: Entry = ['c["register","deleted","","ann~1"]', null]
+  const removal: Entry = ['c["set","deleted","=x","ann~1"]', null]
   const elements = Array.from(
     { length: size },
     (_, i): Entry => [`c["set","s","=${i}","bob~1"]`, `[${i + 1},null,[${i + 1},{}]]`]
