@@ -52,7 +52,8 @@ test('tells readers of /events of a reset as a change, and not as a deletion', a
   other.store.counter('a').reset()
   other.store.counter('last').increment()
   await until(() => stream.text().includes('"last"'))
-  const told = [...stream.text().matchAll(/^event: (change|delete)\ndata: .*"name":"a".*"value":(\d+)/gm)]
+  await other.close()
+  const told = [...stream.text().matchAll(/^event: (change|delete)\ndata: .*"name":"a".*"value":"?(\d+)/gm)]
   t.deepEqual([told.every(([, event]) => event === 'change'), told.at(-1)?.[2]], [true, '0'])
 })
 

@@ -8,7 +8,7 @@ import type { Store } from '../../../lib/host/store/store.js'
 
 /** Whether a marker belongs to the reset of a counter, and not to a deletion (docs/spec/data-types.md). */
 export function isOfReset({ part, body }: ChangeView): boolean {
-  return Array.isArray(body) && Object.hasOwn(body[2] ?? {}, part)
+  return Array.isArray(body) && Object.hasOwn((body as (object | undefined)[])[2] ?? {}, part)
 }
 
 /** Whether a name is still listed after a deletion, because other identities have written it. */
