@@ -54,7 +54,6 @@ export function loadImage(replica: Replica, { pieces, runs }: Content, each: Eac
   blocks.forEach((piece, b) => countBlock(replica, piece, b << blockBits))
   replica.kind('register').witness?.(new RegisterWrite(summary.stampMax, null))
   loadSeals(replica, blocks)
-  if (summary.isScrubDue) replica.erasures.note('deleted')
   const shortcuts = new StartupShortcuts(replica, summary.isTidy)
   for (const piece of pieces) if (piece.type === 'scope' || piece.type === 'keys') shortcuts.addSorted(piece)
   const eachLater = watchingRemovals(log.names, shortcuts, each)

@@ -107,8 +107,6 @@ export type SummaryPiece = {
   hashKey: HashKey
   segments: number
   hasServerName: boolean
-  /** Whether the journal still holds values that were deleted or have expired. */
-  isScrubDue: boolean
   /** Whether no superseded cell was waiting to be dropped. */
   isTidy: boolean
 }
