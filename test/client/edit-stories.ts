@@ -100,5 +100,22 @@ export const editStories = {
       )
     }
     return [[...outcomes], [JSON.stringify([['new', 'old'], 0, 0])]]
+  },
+
+  'keeps the writes to registers that it confirms after it was killed while its journal was written': async () => {
+    const outcomes = new Set<string>()
+    for (let seed = 1; seed <= 12; seed += 1) {
+      const { world, server, page } = await sceneOf(mayEdit, () => ({}), seed)
+      const names = ['a', 'b', 'c']
+      page.client.counter('x').increment()
+      for (const name of names) page.client.register(name).write(name)
+      for (let i = 0; i < 100 && server.counter('x') === 0; i += 1) await world.run(0.1)
+      server.kill().start()
+      await world.run(3_000)
+      outcomes.add(
+        JSON.stringify([names.map((name) => server.node.store.register(name).value), page.client.status.value.pending])
+      )
+    }
+    return [[...outcomes], [JSON.stringify([['a', 'b', 'c'], 0])]]
   }
 } satisfies Record<string, Story>

@@ -1,6 +1,6 @@
 /**
- * Lets several journal entries survive a crash together: the table of visits, and the counters and
- * sets that clients have written (see `client/server/visit-deduplication.ts`).
+ * Lets several journal entries survive a crash together: the table of visits, and the values
+ * that clients have written (see `client/server/visit-deduplication.ts`).
  *
  * A crash may keep only the first entries of a batch, and a rewrite reads its entries at different
  * times. So each batch and each rewrite has one more entry, the *redo record*. It repeats all such
