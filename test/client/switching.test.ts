@@ -8,9 +8,9 @@ import { World, type Page, type Server } from './world.js'
 type Scene = { world: World; a: Server; b: Server; page: Page; routes: Server[] }
 
 /** Starts two servers that are not linked, and a page at `a`. It dials the last of `routes`. */
-async function sceneOf(): Promise<Scene> {
+async function sceneOf(hasJournalAtB = true): Promise<Scene> {
   const world = new World()
-  const [a, b] = [world.server('a', mayEdit), world.server('b', { ...mayEdit, connect: [] })]
+  const [a, b] = [world.server('a', mayEdit), world.server('b', { ...mayEdit, connect: [] }, hasJournalAtB)]
   await world.run(500)
   const routes = [a]
   const page = world.page({ route: () => routes.at(-1) })
@@ -45,6 +45,14 @@ test("holds only the removals until the new server has the page's additions", as
   void b.node.connect('sim://a')
   await world.run(6_000)
   t.deepEqual([a.node.store.set('cart').size, a.counter('x'), page.client.status.value.pending, page.events], [0, 0, 0, []])
+})
+
+test('holds removals also at a new server that has no journal', async (t) => {
+  const scene = await sceneOf(false)
+  await removeElsewhere(scene)
+  void scene.b.node.connect('sim://a')
+  await scene.world.run(8_000)
+  t.deepEqual([scene.a.node.store.set('cart').size, scene.a.counter('x'), scene.page.events], [0, 0, []])
 })
 
 test('reports removals as unsure, and sends them, when the additions do not arrive within a minute', async (t) => {
