@@ -5,9 +5,10 @@ import test from 'tape'
 import { createStore, type Store } from '../../index.js'
 import { openJournal } from '../../lib/entries/journal.js'
 import { signed, type Signed, type SignedOptions } from '../../lib/entries/signed.js'
+import { Machine as ImagedMachine } from '../journal/image/machine.js'
 import { Clock } from '../support/clock.js'
 import { scratchFolder } from '../support/scratch.js'
-import { ann, bob, carl, eve, hostOf, Machine, meet, net, type HostOptions, type Person } from './hosts.js'
+import { ann, bob, carl, eve, hostOf, link, Machine, meet, net, type HostOptions, type Person } from './hosts.js'
 
 /** Ann's machine, beside a pub at which Bob has counted 1, Carl 10 and Eve 100. */
 class Scene {
@@ -116,6 +117,18 @@ test('keeps a call that precedes the start, also through a compaction, and lets 
   t.equal(await followsEve(await start(folder, 'all')), false)
   t.equal(await followsEve(await start(folder, 'all', (me) => me.follow(eve.id))), true)
   t.equal(await followsEve(await start(folder, 'all')), true)
+})
+
+test('keeps a follow when the host starts from an image', async (t) => {
+  const machine = new ImagedMachine()
+  const [hers, his] = [hostOf(machine.clock, ann, { ...machine.open(), follow: [] }), hostOf(machine.clock, bob)]
+  hers.me.follow(bob.id)
+  his.counter('n').increment()
+  link(hers, his)
+  await machine.run(1_000, 20)
+  await machine.writeImage()
+  machine.kill()
+  t.deepEqual([hostOf(machine.clock, ann, { ...machine.open(), follow: [] }).counter('n').value, machine.isImaged], [1, true])
 })
 
 test('refuses a start when the list and the stored calls together exceed followsMax', (t) => {

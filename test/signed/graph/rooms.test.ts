@@ -27,3 +27,26 @@ test('ends the session of a closed room only after the last hop, also when other
   t.deepEqual(anns.rooms.pending(), [])
   for (const name of names) t.deepEqual(await anns.stored((store) => store.set(`${carl.id}/friends`).value, name), [bob.id], name)
 })
+
+test("applies a stray's deletion when the room is closed at both ends", async (t) => {
+  const world = new World()
+  const start = ({ keys }: Person, host: string) =>
+    world.start({ host, options: async () => ({ signed: await signed({ keys, follow: followGraph() }), net }) })
+  const [pub, eves, name] = [await start(bob, 'pub'), await start(eve, 'eve'), `${eve.id}/address`]
+  const stored = (): Promise<unknown> => pub.stored((store) => store.register(name).value)
+  const meet = async (): Promise<void> => {
+    world.connect(eves, pub)
+    await world.run(minute)
+    world.cut()
+  }
+  await pub.use((store) => store.set(`${bob.id}/friends`).add(eve.id))
+  await eves.use((store) => store.register(name).write('Elm Street'))
+  await meet()
+  await pub.use((store) => store.set(`${bob.id}/friends`).delete(eve.id))
+  await meet()
+  t.equal(await stored(), 'Elm Street')
+  await eves.use((store) => store.delete({ kind: 'register', name }))
+  await world.run(10 * minute)
+  await meet()
+  t.equal(await stored(), undefined)
+})
