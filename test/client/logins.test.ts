@@ -2,6 +2,8 @@
  * Tests that a client's write is made only under the login of the user who wrote it.
  */
 import test from 'tape'
+import { slow } from '../support/slow.js'
+import { dialAsOld } from './old-hello.js'
 import { sceneOf } from './stories.js'
 import type { Page, World } from './world.js'
 
@@ -93,6 +95,76 @@ test('sends the writes that keep has held when their user logs in again on the s
   t.deepEqual(scene.made, [])
   await logIn(scene, 'ann')
   t.deepEqual(scene.made.sort(), madeBy('ann'))
+})
+
+test("holds a user's writes in keep, and sends only a guest's own, when the page connects as a guest", async (t) => {
+  const scene = await loginOf('ann', true)
+  const { page, made } = scene
+  await writeOffline(scene)
+  const logout = logIn(scene, undefined)
+  page.client.counter('own').increment()
+  await logout
+  t.deepEqual([made.splice(0), page.told('unsure')], [['guest own'], ['unsure sent,sent,unsent']])
+  await logIn(scene, 'ann')
+  t.deepEqual(made.sort(), madeBy('ann'))
+})
+
+test('sends the writes in keep when the next server is too old to name a user', async (t) => {
+  const scene = await loginOf('ann', true)
+  await writeOffline(scene)
+  scene.page.options.route = () => dialAsOld(scene.world.servers[0])
+  await logIn(scene, 'ann')
+  t.deepEqual([scene.made.sort(), scene.page.told('unsure')], [madeBy('ann'), []])
+})
+
+test("does not send a user's writes under the next login when they follow a reconnect() that has failed", async (t) => {
+  const scene = await loginOf('ann')
+  const { world, page, made } = scene
+  page.isOffline = true
+  page.client.reconnect()
+  page.client.counter('during').increment()
+  await world.run(11_000)
+  page.client.counter('after').increment()
+  await logIn(scene, 'bob')
+  t.deepEqual([made, page.told('refused')], [[], ['refused during ERR_RIGHT', 'refused after ERR_RIGHT']])
+})
+
+test('saves the user of a write in keep when the reconnect() before it has failed', async (t) => {
+  const { world, page, made } = await loginOf('ann', true)
+  page.isOffline = true
+  page.client.reconnect()
+  page.client.counter('order').increment()
+  await world.run(11_000)
+  page.crash()
+  for (const user of ['bob', 'ann']) {
+    const next = world.page({ ...page.options, user })
+    await world.run(1_000)
+    await next.hide('gone')
+  }
+  t.deepEqual(made, ['ann order'])
+})
+
+test('holds 10,000 writes for their users, and drops the oldest at one more', slow, async (t) => {
+  for (const [extra, expected] of [[0, [1, 9_999, 0]], [1, [0, 9_999, 1]]] as const) {
+    const scene = await loginOf('ann', true)
+    const { world, page, page: { client } } = scene
+    const writeAs = async (user: string, write: () => unknown): Promise<void> => {
+      await logIn(scene, user)
+      page.isOffline = true
+      page.dispatch('offline')
+      write()
+    }
+    await writeAs('ann', () => {
+      client.counter('oldest').increment()
+      for (let i = 0; i < 9_999; i += 1) client.counter('others').increment()
+    })
+    await writeAs('bob', () => client.counter('newest').increment(extra))
+    for (const user of ['cat', 'ann', 'bob']) {
+      await logIn(scene, user)
+      while (client.status.value.pending > 0) await world.run(1_000)
+    }
+    t.deepEqual(['oldest', 'others', 'newest'].map((name) => world.servers[0]?.counter(name)), expected)
+  }
 })
 
 test("does not send a user's writes under the next login when they were tried as a guest in between", async (t) => {

@@ -4,6 +4,8 @@
 import test from 'tape'
 import type { Json } from '../../lib/base/json.js'
 import type { Authorize } from '../../lib/host/core/authorize.js'
+import { visitKey } from '../../lib/protocol/persistence/entries.js'
+import { dialAsOld } from './old-hello.js'
 import { sceneOf } from './stories.js'
 import { World, type Page } from './world.js'
 
@@ -80,6 +82,28 @@ test('confirms a stored register write when its answer is lost, and the rule wou
   await world.run(1_000)
   t.deepEqual([server.node.store.register('seat').value, page.events, page.client.status.value.pending], ['ann', [], 0])
 })
+
+for (const [before, after] of [['old', 'old'], ['old', 'new'], ['new', 'old']]) {
+  test(`repeats a register write whose value a crash has lost when the server was ${before}, and is ${after}`, async (t) => {
+    let version = before
+    const { world, server, page } = await sceneOf({}, ({ servers: [one] }) => ({
+      route: () => version === 'old' ? dialAsOld(one) : one
+    }))
+    const earlier = server.shelf?.copy() ?? []
+    page.end.isHeld = true
+    page.client.register('seat').write('ann')
+    await world.run(300)
+    // The journal of 0.17.0 can keep the number of the write without its value.
+    const numbers = [...server.shelf?.copy() ?? []].filter(([key]) => key.startsWith(visitKey('')))
+    server.kill().shelf?.putBack(new Map([...earlier, ...numbers]), true)
+    t.equal(server.start().node.store.register('seat').value, undefined)
+    version = after
+    await world.run(100)
+    page.client.reconnect()
+    await world.run(1_000)
+    t.deepEqual([server.node.store.register('seat').value, page.events, page.client.status.value.pending], ['ann', [], 0])
+  })
+}
 
 test('reports a register write as unsure when another server refuses its repeat', async (t) => {
   const [world, authorize] = [new World(), writeOnce()]
