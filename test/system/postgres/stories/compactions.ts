@@ -50,6 +50,20 @@ export const compactions = {
     assert.equal(await fleet.logHas('hush'), false)
   },
 
+  async 'removes an overwritten value at a load a day later, and not before'(fleet) {
+    for (const text of ['hush', 'second', 'third']) {
+      const server = await fleet.server()
+      await inRoom(server, (store) => store.register('v').write(text))
+      await server.close()
+    }
+    assert.equal(await fleet.logHas('hush'), true)
+    fleet.jumpedMs += 24 * 3_600_000
+    const server = await fleet.server()
+    await inRoom(server, (store) => assert.equal(store.register('v').value, 'third'))
+    await server.close()
+    assert.equal(await fleet.logHas('hush'), false)
+  },
+
   async 'compacts no second time when another server was faster, and writes go on'(fleet) {
     const [a, b] = [await fleet.server(), await fleet.server()]
     const write = (text: string) => inRoom(b, (store) => store.register('v').write(text))
