@@ -1,18 +1,33 @@
 /**
- * Plays random histories of real clients and servers in virtual time (history.ts).
+ * Plays random histories of real clients and servers in virtual time (histories/history.ts), and
+ * plants bugs that they must find. `npm run sim -- --clients --seed 7` shrinks and prints one that fails.
  */
 import test from 'tape'
-import { seedsOf, toldOf } from '../sim/seeds.js'
+import { plant } from '../sim/plant.js'
+import { seedsOf, testOnce, toldOf } from '../sim/seeds.js'
 import { slow } from '../support/slow.js'
-import { play } from './history.js'
+import { clientHistory } from './histories/history.js'
+import { mutations } from './histories/mutations.js'
 import { sceneOf } from './stories.js'
 
-test('counts no write twice, and loses none silently, when pages, links and servers fail', async (t) => {
-  const seeds = seedsOf(120)
+test('counts no write twice, loses none silently, and shows true values, when pages, lines and hubs fail', async (t) => {
+  const seeds = seedsOf(400)
   const faults: string[] = []
-  for (const seed of seeds) faults.push(...(await play(seed)).slice(0, 1).map((fault) => `seed ${seed}: ${fault}`))
+  for (const seed of seeds) faults.push(...(await clientHistory(seed)).slice(0, 1).map((fault) => `seed ${seed}: ${fault}`))
   t.deepEqual(faults.slice(0, 10), [], toldOf(seeds))
 })
+
+for (const { name, rule, seed, patches } of mutations) {
+  testOnce(`finds the planted bug: ${name}`, slow, async (t) => {
+    t.teardown(plant(patches))
+    // A change of timing may spoil the known seed.
+    for (const one of [seed, ...Array.from({ length: 200 }, (_, i) => i + 1)]) {
+      const fault = (await clientHistory(one)).find((text) => text.startsWith(`${rule}:`))
+      if (fault !== undefined) return t.pass(`seed ${one}: ${fault}`)
+    }
+    t.fail(`no history breaks the rule "${rule}"`)
+  })
+}
 
 test('shows the last readable names of each prefix when names come and go at random', slow, async (t) => {
   for (const seed of seedsOf(20)) {

@@ -1,7 +1,7 @@
 /**
  * Lists each sort of random history, for tests that play them all with one feature forced on.
  */
-import { play as clientHistory } from '../client/history.js'
+import { clientHistory } from '../client/histories/history.js'
 import { history as tabsHistory } from '../groups/world/history.js'
 import { mishaps } from '../groups/world/mishaps.js'
 import { play } from '../groups/world/world.js'

@@ -3,7 +3,7 @@
  * own writes ahead of received changes.
  */
 import test from 'tape'
-import { play as clientHistory } from '../../client/history.js'
+import { clientHistory } from '../../client/histories/history.js'
 import { roomsHistory } from '../../rooms/histories/history.js'
 import { signedHistory } from '../../signed/history.js'
 import { deletionHistory } from '../../sim/deletions.js'
