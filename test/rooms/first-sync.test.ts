@@ -5,14 +5,14 @@ import test from 'tape'
 import { ignore } from '../../lib/base/pull.js'
 import { replicate } from '../../lib/entries/stream.js'
 import { connectionOf, wire } from '../client/wire.js'
-import { minute, second, World, type Host } from './world.js'
+import { minute, second, World, type Host, type HostOptions } from './world.js'
 
 type Scene = { world: World; edge: Host; centre: Host; line: { isDown: boolean } }
 
 /** The centre has counted 7 in the room `acme`, and forbids the room `local`. The edge dials it. */
-async function sceneOf(isDown: boolean): Promise<Scene> {
+async function sceneOf(isDown: boolean, options?: HostOptions['options']): Promise<Scene> {
   const world = new World()
-  const [edge, centre, line] = [await world.start('edge'), await world.start('centre'), { isDown }]
+  const [edge, centre, line] = [await world.start('edge'), await world.start({ host: 'centre', options }), { isDown }]
   await centre.add(7, 'acme')
   const connect = async () => {
     if (line.isDown) throw new Error('the line is down')
@@ -91,4 +91,32 @@ test('counts the half minute from the loss of the peer, and does not wait when t
   const late = await visit(scene, 'new')
   await world.run(200)
   t.deepEqual([early(), late()], [['sync'], ['partial', 0]])
+})
+
+for (
+  const [what, load] of [
+    ['fails', () => Promise.reject(new Error('no options'))],
+    ['hangs', () => new Promise<never>(ignore)]
+  ] as const
+) {
+  test(`skips a peer after half a minute when its load of one room ${what}`, async (t) => {
+    let isBroken = false
+    const scene = await sceneOf(true, () => (isBroken ? load() : {}))
+    await scene.world.run(minute)
+    ;[isBroken, scene.line.isDown] = [true, false]
+    await scene.world.run(minute)
+    const told = []
+    for (let i = 0; i < 3; i += 1) {
+      told.push(await visit(scene, 'acme'))
+      await scene.world.run(16 * second)
+    }
+    t.deepEqual(told.map((one) => one()), [['sync'], ['sync'], ['partial', 0]])
+  })
+}
+
+test('leaves no new room behind when its clients have waited in vain', async (t) => {
+  const scene = await sceneOf(true)
+  const told = await visit(scene, 'new')
+  await scene.world.run(2 * minute)
+  t.deepEqual([told(), scene.edge.rooms.has('new')], [['sync'], false])
 })
