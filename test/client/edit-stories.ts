@@ -102,6 +102,18 @@ export const editStories = {
     return [[...outcomes], [JSON.stringify([['new', 'old'], 0, 0])]]
   },
 
+  'does not list a deleted value again when the next write to its register is refused': async () => {
+    const { world, page } = await sceneOf({ authorize: () => ({ delete: true, write: ({ value }) => value !== 'wrong' }) })
+    const [list, note, shown] = [page.client.list('note'), page.client.register('note'), [] as string[]]
+    list.subscribe(() => shown.push(list.value.join()))
+    await world.run(500)
+    note.write('old')
+    page.client.delete({ kind: 'register', name: 'note' })
+    note.write('wrong')
+    await world.run(500)
+    return [shown, ['note,old', '', 'note,wrong', '']]
+  },
+
   'keeps the writes to registers that it confirms after it was killed while its journal was written': async () => {
     const outcomes = new Set<string>()
     for (let seed = 1; seed <= 12; seed += 1) {
