@@ -87,7 +87,9 @@ class Verdict {
     )
     if (!isShown) {
       const lost = made.find((one) => this.#isDue(one) && removals.every((removal) => ledger.precedes(removal, one)))
-      if (lost) this.#fail('lost', lost)
+      // A page that takes up a removal from keep cannot know that the hub has applied it already.
+      const mayBeHidden = removals.some((one) => (one.isLeft || one.state === 'unsure') && this.viewpoint.mayBePending(one))
+      if (lost && !mayBeHidden) this.#fail('lost', lost)
     } else if (!additions.some((one) => one.state === 'refused' && this.viewpoint.mayShowRefused(one))) {
       const undoing = made.map((one) => removals.find((removal) => ledger.precedes(one, removal) && this.#isDue(removal)))
       if (made.length === 0) this.#fail('refused', first)

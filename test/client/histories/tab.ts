@@ -121,7 +121,9 @@ export class Tab {
 
   /** Whether the client promises that a hub has `first` when it applies `second`. */
   keepsOrder(first: Entry, second: Entry): boolean {
-    return this.stage.fleet.isSingle || (!first.isLeft && !second.isLeft && second.state !== 'unsure')
+    // The writes of a hub without a journal may be gone, so no page waits for them.
+    const canWait = [...this.hubs].every(({ hasJournal }) => hasJournal) || !second.isRemoval
+    return this.stage.fleet.isSingle || (canWait && !first.isLeft && !second.isLeft && second.state !== 'unsure')
   }
 
   reconnect(): void {
@@ -283,7 +285,9 @@ export class Tab {
     const isForgotten = fleet.hasLostData || script.hasSmallTable || stage.hasSkippedDay
     // A hub that refuses a write to a register cannot know whether another hub has made it.
     const isRefusedRepeat = write.kind === 'register' && !fleet.isSingle && (isForbidden(write) || device.wasReader)
-    const hasCause = isForgotten || isRefusedRepeat || device.hasChangedUser || this.endedAt < Infinity
+    // A removal waits only for a minute until its hub has the page's additions.
+    const isHeldTooLong = (write.action === 'remove' || write.action === 'delete') && !fleet.isSingle && fleet.wasTroubled
+    const hasCause = isForgotten || isRefusedRepeat || isHeldTooLong || device.hasChangedUser || this.endedAt < Infinity
     if (!hasCause) stage.fail('unsure', `${this.name} gives up ${JSON.stringify(write)}`)
     this.#enter(write, 'unsure')
   }
