@@ -1,6 +1,8 @@
 /**
  * Tests that the journal keeps the calls of `follow` and `block`.
  */
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import test from 'tape'
 import { createStore, type Store } from '../../index.js'
 import { openJournal } from '../../lib/entries/journal.js'
@@ -117,6 +119,36 @@ test('keeps a call that precedes the start, also through a compaction, and lets 
   t.equal(await followsEve(await start(folder, 'all')), false)
   t.equal(await followsEve(await start(folder, 'all', (me) => me.follow(eve.id))), true)
   t.equal(await followsEve(await start(folder, 'all')), true)
+})
+
+test('takes the calls of the journal when its identity is used again, and another store has had the journal', async (t) => {
+  const folder = scratchFolder()
+  await followsEve(await start(folder, [], (me) => me.follow(eve.id)))
+  const first = await start(folder, [])
+  const again = async () => ({ store: createStore({ signed: first.me, net, journal: await openJournal(folder) }) })
+  t.equal(await followsEve(first), true)
+  const other = await start(folder, [])
+  other.me.block(eve.id)
+  await other.store.close()
+  t.equal(await followsEve(await again()), false)
+})
+
+test('stores each call once, and in each journal, when its identity serves one store after another', async (t) => {
+  const [folder, next] = [scratchFolder(), scratchFolder()]
+  const { me, store } = await start(folder, [], (one) => one.follow(eve.id))
+  await store.close()
+  for (const one of [folder, next]) await createStore({ signed: me, net, journal: await openJournal(one) }).close()
+  t.equal(readFileSync(join(folder, 'journal'), 'utf8').split(eve.id).length - 1, 1)
+  t.equal(await followsEve(await start(next, [])), true)
+})
+
+test('tells a journal that its calls are live entries, so that it is not compacted at each start', async (t) => {
+  const [me, journal] = [await signed({ keys: ann.keys, follow: 'all' }), await openJournal(scratchFolder())]
+  const store = createStore({ signed: me, net, journal })
+  const before = journal.source?.size ?? 0
+  for (const { id } of [bob, carl, eve]) me.block(id)
+  t.equal(journal.source?.size, before + 3)
+  await store.close()
 })
 
 test('keeps a follow when the host starts from an image', async (t) => {

@@ -17,6 +17,8 @@ export class FollowCalls {
   readonly #option: Follows
   /** The calls that need an entry. */
   readonly #kept = new Map<Identity, boolean>()
+  /** Those of `#kept` that were only read from a journal. The next journal replaces them. */
+  readonly #restored = new Set<Identity>()
   /** The identities whose entries may be out of date. */
   readonly #unstored = new Set<Identity>()
 
@@ -26,13 +28,14 @@ export class FollowCalls {
     for (const identity of follows.exceptions) this.#option.set(identity, !follows.isAll)
   }
 
-  get isEmpty(): boolean {
-    return this.#kept.size === 0
+  get size(): number {
+    return this.#kept.size
   }
 
   note(identity: Identity, isFollowed: boolean): void {
     if (this.#option.has(identity) === isFollowed) this.#kept.delete(identity)
     else this.#kept.set(identity, isFollowed)
+    this.#restored.delete(identity)
     this.#unstored.add(identity)
   }
 
@@ -43,15 +46,19 @@ export class FollowCalls {
   }
 
   /**
-   * Applies the calls of a journal, unless there are newer ones.
+   * Applies the calls of a journal, unless this object has had a call for the same identity.
    *
    * @throws GossipError `ERR_FULL` if the list would then exceed `followsMax`.
    */
   restore(stored: ReadonlyMap<Identity, boolean>, followsMax: number): void {
     const { follows } = this
-    // These may be from the journal of an earlier store.
-    for (const identity of this.#kept.keys()) this.#unstored.add(identity)
-    const calls = [...stored].filter(([identity]) => !this.#unstored.has(identity))
+    for (const identity of this.#restored) {
+      this.#kept.delete(identity)
+      follows.set(identity, this.#option.has(identity))
+    }
+    this.#restored.clear()
+    for (const [identity, isFollowed] of this.#kept) if (stored.get(identity) !== isFollowed) this.#unstored.add(identity)
+    const calls = [...stored].filter(([identity]) => !this.#unstored.has(identity) && !this.#kept.has(identity))
     let { size } = follows.exceptions
     for (const [identity, isFollowed] of calls)
       if (follows.has(identity) !== isFollowed) size += isFollowed === follows.isAll ? -1 : 1
@@ -63,7 +70,10 @@ export class FollowCalls {
       follows.set(identity, isFollowed)
       // Tools open any journal with 'all', so only a list takes a call over.
       if (!this.#option.isAll && this.#option.has(identity) === isFollowed) this.#unstored.add(identity)
-      else this.#kept.set(identity, isFollowed)
+      else {
+        this.#kept.set(identity, isFollowed)
+        this.#restored.add(identity)
+      }
     }
   }
 
