@@ -4,7 +4,9 @@
 import test from 'tape'
 import { records } from '../../../lib/entries/records.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
+import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
+import { visitsOf } from '../../support/work.js'
 import { ann, bob, carl, eve, give, Hand, hostOf, link, record, type Person } from '../hosts.js'
 import { deletionHistory, postsAfterDeletion, strayAtPub } from './stray-deletions.js'
 
@@ -132,6 +134,27 @@ test('ends the session when a message stray has 257 authors, but not when it has
     return host.peers().some(({ connected }) => connected)
   }
   t.deepEqual([peersAfter(256), peersAfter(257)], [true, false])
+  t.end()
+})
+
+test('sends nothing twice, and does no more work in a larger store, when a stranger repeats the message stray', (t) => {
+  const [few = 0, many = 0] = [100, 400].map((size) => {
+    const clock = new Clock()
+    const host = hostOf(clock, ann, { follow: [] })
+    for (let i = 0; i < size; i += 1) host.register(`${ann.id}/${i}`).write(i)
+    host.register(`${ann.id}/0`).clear()
+    const hand = new Hand(clock, host, bob, { follow: { follow: [], unfollow: [], all: false } }).tell({ stray: {} })
+    const author = hand.changes[0]?.author ?? ''
+    const work = visitsOf(() => {
+      for (let i = 0; i < 50; i += 1) {
+        host.counter('n').increment()
+        hand.tell({ stray: { [author]: 0 } })
+      }
+    })
+    t.deepEqual(hand.changes.flatMap(({ n }) => n), [`${ann.id}/0`])
+    return work
+  })
+  t.ok(many < 2 * few, `${few} visits, and ${many} in the larger store`)
   t.end()
 })
 
