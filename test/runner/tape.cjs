@@ -12,6 +12,17 @@ const quickMsMax = 250
 /** A test without the option `timeout` fails after this time. It exceeds the deadline of a wait, whose error says more. */
 const timeoutMs = { quick: 120_000, other: process.env.SHARE === '1' ? 2_100_000 : 420_000 }
 
+// tape ignores a teardown that rejects, as `close()` does with ERR_UNSENT. Its test then never ends, and nothing says why.
+const { teardown } = tape.Test.prototype
+tape.Test.prototype.teardown = function(run) {
+  teardown.call(this, () => {
+    const result = run()
+    return typeof result?.then === 'function'
+      ? result.then(undefined, (error) => this.fail(`a teardown failed: ${error}`))
+      : result
+  })
+}
+
 function test(...args) {
   const isSlow = args.some((arg) => arg?.isSlow === true)
   const isOnce = args.some((arg) => arg?.isOnce === true)
