@@ -79,7 +79,7 @@ test("resets, overwrites and removes what it sees, and keeps a stray's own names
   })
   graph.unfollow(eve.id)
   const tags = store.set('tags')
-  t.deepEqual([store.counter('votes').increment().value, store.counter('votes').reset().value], [2, 0])
+  t.deepEqual([store.counter('votes').increment().value, store.counter('votes').reset().value], [2, 1], "Bob's vote stays")
   t.deepEqual([tags.has('eve'), tags.add('eve'), tags.has('eve'), tags.delete('eve'), tags.has('eve')].map(Number), [
     0,
     1,
