@@ -109,7 +109,9 @@ const calls = {
   ready({ stage, stage: { now }, tab, screen }) {
     tab.client.ready().then(() => {
       // A hub that may lack its peers' data answers with values that are not coherent.
-      const name = tab.isRunning && (stage.fleet.isSingle || tab.client.coherent) ? screen.unansweredSince(now) : undefined
+      const isComplete = stage.fleet.isSingle || tab.client.coherent
+      // The line may have ended in the instant of the last value.
+      const name = tab.isRunning && isComplete && tab.link?.near.isClosed === false ? screen.unansweredSince(now) : undefined
       if (name !== undefined) stage.fail('ready', `${tab.name} is ready without ${name}`)
     }, () => {})
   },
