@@ -60,7 +60,11 @@ export class Hub {
       }
       const rooms = this.#server = this.#rooms = await createRooms({ ...own, journal, options: () => options })
       rooms.on('error', onError)
-      this.#accept = (connection) => rooms.accept(room, connection, { create: true })
+      this.#accept = (connection) => {
+        rooms.accept(room, connection, { create: true })
+        // A room imports this module for its first client.
+        stage.world.realWork.push(import('../../../lib/client/server/server.js'))
+      }
       if (script.seed % 8 < 4) await this.load()
     } else {
       const journal = this.hasJournal ? this.#shelfOf('').open(time) : undefined
