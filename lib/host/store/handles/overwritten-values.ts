@@ -134,8 +134,7 @@ export class OverwrittenValues {
     const name = nameRules.find(kind.kind, text)
     const winner = nameRules.isLive(name) ? this.#ownWinnerOf(name) : undefined
     if (name === undefined || winner === undefined) return 'needless'
-    // A write that peers refuse may yet lose (skewed-registers.ts).
-    if (seemsAhead(replica, kind, winner)) return 'later'
+    if (this.#mayYetLose(name, winner)) return 'later'
     if (name.markers !== undefined) dropPast(replica, name.markers)
     const [body, expire] = [markerAboveLosers(name), nameRules.markerExpiryOf(name)]
     // A group's markers never expire, and an overwrite must leave nothing behind a value that does.
@@ -144,6 +143,17 @@ export class OverwrittenValues {
     if (quota.exceeded(markers, replica.own, text, '', body, name.markers?.find(replica.own, '')) !== null) return 'later'
     replica.writeAll(text, [{ kind: markers, part: '', expire, body }])
     return 'written'
+  }
+
+  /**
+   * A write that peers refuse loses against those that arrived after it (skewed-registers.ts). A host
+   * whose clock is wrong cannot know that alone, so those stay until a peer has accepted the write.
+   */
+  #mayYetLose(name: Name, winner: Change): boolean {
+    const { replica } = this.store
+    if (seemsAhead(replica, this.kind, winner)) return true
+    return name.cells().some(({ from, arrival }) => from !== 0 && arrival > winner.arrival) &&
+      ![...replica.sessions].some(({ peer }) => peer?.covers(winner.author, winner.seq))
   }
 
   /** The journal may have failed, or a group may have become read-only. */
