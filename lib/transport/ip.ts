@@ -1,6 +1,7 @@
 /**
  * Shares code between the transports over IP: DNS lookup, `localhost`, listening and dialling.
  */
+import type { Cluster } from 'node:cluster'
 import dns, { type LookupAddress } from 'node:dns'
 import { isIP, type AddressInfo, type ListenOptions, type LookupFunction, type Server, type Socket } from 'node:net'
 import type { Server as TlsServer, TLSSocket } from 'node:tls'
@@ -90,10 +91,15 @@ export function reached(advertised: string, remote: string | undefined): string 
 
 type Endpoint = { host: string; port: number }
 
-/** Whether a dial of `host` and `port` goes straight to a listener of this machine. */
+/** Whether a dial of `host` and `port` goes straight to a listener of this process. Workers of a cluster share their ports. */
 export function leadsTo({ host, port }: Endpoint, listener: Endpoint): boolean {
+  if (isClusterWorker()) return false
   const isListenedAt = [host, '0.0.0.0', '::'].includes(listener.host) || (isLoopback(host) && isLoopback(listener.host))
   return port === listener.port && isListenedAt && isOwnAddress(host)
+}
+
+export function isClusterWorker(): boolean {
+  return (process.getBuiltinModule('node:cluster') as unknown as Cluster).isWorker
 }
 
 /** Whether an address belongs to one of this machine's interfaces. */

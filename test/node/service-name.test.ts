@@ -2,6 +2,7 @@
  * Tests nodes behind a service name. The name leads to all of them, including the dialling node,
  * and its hosts change over time.
  */
+import cluster from 'node:cluster'
 import test, { type Test } from 'tape'
 import { memory, tcp, ws, type GossipNode, type Lookup, type Transport } from '../../lib/entries/node.js'
 import { codeOf } from '../support/stores.js'
@@ -73,6 +74,13 @@ test('takes an address for its own only if that has the port of a listener, and 
     t.deepEqual(balancers.map((dialled) => leadsTo(dialled, '0.0.0.0:7')), [false, false, false])
     t.equal(leadsTo('127.0.0.1:7', '192.0.2.77:7'), false, 'a proxy on another interface')
   }
+  t.end()
+})
+
+test('takes no address for its own in a worker of a cluster, because other workers may share the port', (t) => {
+  t.teardown(() => void Object.assign(cluster, { isWorker: false }))
+  Object.assign(cluster, { isWorker: true })
+  t.equal(tcp().leadsTo?.('tcp://127.0.0.1:7', 'tcp://0.0.0.0:7'), false)
   t.end()
 })
 
