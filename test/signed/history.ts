@@ -9,6 +9,7 @@ import { createBus, isGossipError, type Bus, type Frame, type Source } from '../
 import { slidingWindow } from '../../lib/entries/kinds.js'
 import type { Identity } from '../../lib/entries/signed.js'
 import { Chance } from '../../lib/sim/chance.js'
+import { idleFaults } from '../sim/idle.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'
 import { crowdOf } from './follow-stories.js'
@@ -97,6 +98,8 @@ class History {
     }
     for (const player of this.players) this.checkTotals(player)
     this.refollowAtRest()
+    const idle = idleFaults({ clock: this.clock, stores: this.players.map(({ machine }) => machine.host) })
+    ok(idle.length === 0, idle.join())
     ok(this.errors.length === 0, `no honest session fails: ${this.errors.join()}`)
   }
 

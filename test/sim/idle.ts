@@ -3,6 +3,7 @@
  *
  * The minutes are counted in ping intervals, so they are shorter for hosts that ping more often.
  */
+import type { Store } from '../../index.js'
 import type { Replica } from '../../lib/protocol/replica/replica.js'
 import type { Session } from '../../lib/protocol/sync/session.js'
 import type { Frame, Message } from '../../lib/protocol/wire/message.js'
@@ -27,8 +28,8 @@ const costsMax = {
   'audit messages': 30,
   /** Audits send refused changes again. */
   changes: 5 * intervals,
-  /** A node of a mesh tells which members it has heard. */
-  'member lists': 2 * intervals,
+  /** For each member of a mesh, whose sign of life the others pass on. */
+  'member lists': intervals,
   'other messages': 12,
   'journal writes': 10,
   /** The simulated links need most of these, to carry the pings. */
@@ -71,7 +72,9 @@ export class IdleMeter {
   }
 
   #maxOf(cost: Cost): number {
-    return costsMax[cost] * (cost === 'journal writes' ? this.replicas.length : Math.max(1, this.#sessions.size))
+    const [hostCount, sessionCount] = [this.replicas.length, Math.max(1, this.#sessions.size)]
+    if (cost === 'journal writes') return costsMax[cost] * hostCount
+    return costsMax[cost] * sessionCount * (cost === 'member lists' ? hostCount : 1)
   }
 
   #open(): Session[] {
@@ -111,14 +114,20 @@ function costOf(message: Message): [Cost, number] {
   return ['g' in message ? 'audit messages' : 'other messages', 1]
 }
 
+type Hosts = Network | World | { clock: VirtualClock; stores: readonly Store[] }
+
+function replicasOf(hosts: Hosts): Replica[] {
+  if ('stores' in hosts) return hosts.stores.map(replicaOf)
+  if ('running' in hosts) return hosts.running.map(({ store }) => replicaOf(store))
+  return hosts.hosts.filter(({ alive }) => alive).map(({ replica }) => replica)
+}
+
 /** Lets time pass without writes. Returns what it costs too much, unless the hosts come to rest. */
-export function idleFaults(hosts: Network | World): string[] {
-  const replicas = 'running' in hosts
-    ? hosts.running.map(({ store }) => replicaOf(store))
-    : hosts.hosts.filter(({ alive }) => alive).map(({ replica }) => replica)
+export function idleFaults(hosts: Hosts): string[] {
+  const replicas = replicasOf(hosts)
   for (let period = 1;; period += 1) {
     const meter = new IdleMeter(hosts.clock, replicas)
-    for (let i = 0; i < intervals && !meter.isStorm; i += 1) hosts.run(meter.periodMs / intervals)
+    for (let i = 0; i < intervals && !meter.isStorm; i += 1) hosts.clock.run(meter.periodMs / intervals)
     const { isStorm } = meter
     const faults = meter.faults()
     if (faults.length === 0 || isStorm || period === periodsMax) return faults
@@ -126,6 +135,6 @@ export function idleFaults(hosts: Network | World): string[] {
 }
 
 /** Returns the faults of a history. If it has none, its hosts must also come to rest. */
-export function withIdleFaults(faults: string[], hosts: Network | World): string[] {
+export function withIdleFaults(faults: string[], hosts: Hosts): string[] {
   return faults.length > 0 ? faults : idleFaults(hosts)
 }

@@ -11,6 +11,7 @@ import { Chance } from '../../lib/sim/chance.js'
 import { replicaOf } from '../../lib/sim/checks/check.js'
 import { VirtualClock } from '../../lib/sim/clock.js'
 import { SimHost } from '../../lib/sim/host.js'
+import { idleFaults } from './idle.js'
 
 const limits = { pingMs: 500, timeoutMs: 4_000, haveMs: 20, askMs: 200, bufferMax: 2 }
 
@@ -43,6 +44,7 @@ class Importers {
       ...store.coherent && store.peers().every(({ synced, lag }) => synced && lag === 0) ? [] : [`${name} is not in sync`],
       ...errors.map((error) => `${name} emitted ${String(error)}`)
     ])
+    if (faults.length === 0) faults.push(...idleFaults({ clock, stores: hosts.map(({ store }) => store) }))
     return faults.length === 0 ? [] : [...faults, `after ${this.steps.join(', ')}`]
   }
 

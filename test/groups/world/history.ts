@@ -79,6 +79,7 @@ class History {
     assert.deepEqual(this.#stored.filter((item) => !items.includes(item)), [], 'writes are lost')
     assert.deepEqual(items, [...new Set(items)], 'writes are doubled')
     assert.equal(world.pub.rooms.names().length, 1, 'the pub keeps an old room')
+    await this.#checkRest()
     for (const tab of lasts) {
       assert.deepEqual(await tab.items(id), items)
       await tab.groups.erase()
@@ -89,6 +90,19 @@ class History {
     const errors = [...this.#errors, ...all.flatMap((tab) => tab.errors)]
     assert.deepEqual(errors.filter((error) => !isGossipError(error) || !usual.test(error.message)).map(String), [])
     assert.doesNotMatch(world.heard, /secret1-|item \d/)
+  }
+
+  /** Idle tabs only ping. Ten minutes of that would double the time of a history, so this plays two. */
+  async #checkRest(): Promise<void> {
+    const { world } = this
+    await world.sleep(30_000)
+    const [{ heard, dialCount }, timerCount] = [world, world.clock['made']]
+    await world.sleep(120_000)
+    const [bytes, timers] = [world.heard.length - heard.length, world.clock['made'] - timerCount]
+    const tabCount = this.profiles.flatMap(({ tabs }) => tabs).filter(({ thread }) => thread.state !== 'dead').length + 1
+    assert.equal(world.dialCount, dialCount, 'idle tabs dial')
+    assert.ok(bytes <= 600 * tabCount, `${tabCount} idle tabs send ${bytes} bytes`)
+    assert.ok(timers <= 1_000 * tabCount, `${tabCount} idle tabs set ${timers} timers`)
   }
 
   get #link(): string {

@@ -34,6 +34,7 @@ export class World {
   readonly random = (): number => this.chance.next()
   /** All that members have sent to the pub. */
   heard = ''
+  dialCount = 0
   /** Answers each dial. */
   serve = (carrier: Pick<Socket, 'source' | 'sink'>): unknown => replicate(this.pub, carrier, { onEnd: ignore })
   #pub: Pub | null = null
@@ -103,6 +104,7 @@ export class World {
   }
 
   dial(thread: Thread): Socket {
+    this.dialCount += 1
     const near = new Socket(thread, (bytes) => (this.heard += Buffer.from(bytes).toString()))
     const far = new Socket(this.thread, ignore)
     near.peer = far

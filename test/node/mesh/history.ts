@@ -2,6 +2,8 @@
  * Plays a random history of a mesh: hosts write, join, crash, close and restart, links break, and
  * the network is cut. After each step, what each host says of its members must be true.
  */
+import { replicaOf } from '../../../lib/sim/checks/check.js'
+import { IdleMeter } from '../../sim/idle.js'
 import { Fleet, uriOf, type Host } from './fleet.js'
 
 /** One run of a host. It writes to a counter of its own. */
@@ -21,7 +23,7 @@ class History {
   #side = new Set<string>()
   #healedAt = -Infinity
 
-  constructor(seed: number) {
+  constructor(private readonly seed: number) {
     this.#fleet = new Fleet(seed)
   }
 
@@ -41,7 +43,17 @@ class History {
       fleet.running.every(({ node }) => node.members().length === fleet.running.length && node.store.coherent)
     if (await fleet.until(isDone, 60_000, 250) === Infinity) this.faults.push(`after all removals: ${this.#doubts()}`)
     this.#check()
+    // Ten minutes of a mesh cost more than its history.
+    if (this.faults.length === 0 && this.seed % 10 === 2) await this.#checkRest()
     this.faults.push(...fleet.errors.map(String))
+  }
+
+  async #checkRest(): Promise<void> {
+    const fleet = this.#fleet
+    await fleet.run(180_000)
+    const meter = new IdleMeter(fleet.clock, fleet.running.map(({ node }) => replicaOf(node.store)))
+    await fleet.run(meter.periodMs)
+    this.faults.push(...meter.faults())
   }
 
   #doubts(): string {

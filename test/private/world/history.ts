@@ -2,6 +2,7 @@
  * Plays a random history of a group in rooms. The pub lies for some minutes, and is then honest.
  */
 import type { Store } from '../../../index.js'
+import { idleFaults } from '../../rooms/idle.js'
 import type { Backup } from '../../rooms/world/disk.js'
 import { minute, second, type Host } from '../../rooms/world.js'
 import { codeOf } from '../../support/thrown.js'
@@ -183,6 +184,7 @@ class History {
     const { circle } = this
     const [first] = this.#members as [Host]
     if ([...this.#members, this.#pub].some(({ disk }) => disk.loaded.length > 0)) this.faults.add('a room stays loaded')
+    for (const fault of await idleFaults(circle.world, [...this.#members, this.#pub])) this.faults.add(fault)
     if (this.#canEndLives) return
     if (this.sort === 'honest' && circle.hasExchanged) this.faults.add('a member saw a difference at an honest pub')
     const wires = await circle.meet(this.#members, this.#pub)

@@ -4,6 +4,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { isGossipError } from '../../../lib/base/errors.js'
 import type { PendingRoom } from '../../../lib/rooms/events.js'
+import { idleFaults } from '../idle.js'
 import { loadsDuring } from '../stories/story.js'
 import { minute, second, type Host } from '../world.js'
 import { fleetingMs, type Ledger, type View } from './ledger.js'
@@ -27,7 +28,8 @@ export async function play(script: Script): Promise<string[]> {
   if (doubts.length > 0) return doubts
   if (!await comesToRest(player)) return [`the hosts never come to rest: ${describeWork(player)}`]
   const faults = [...player.faults, ...errorsOf(player), ...strayRooms(player), ...await wrongCopies(player, held)]
-  return faults.length > 0 ? faults : needlessWork(player)
+  if (faults.length === 0) faults.push(...await needlessWork(player))
+  return faults.length > 0 ? faults : idleFaults(player.world, player.hosts)
 }
 
 /** Leaves out steps, and then pauses, for as long as the history still fails in the same way. */

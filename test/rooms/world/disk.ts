@@ -39,6 +39,8 @@ export class RoomDisk {
   readonly loads: string[] = []
   /** The rooms that were opened, renamed or removed while the same process had their journals open. */
   readonly overlaps: string[] = []
+  /** How many writes and syncs were started. */
+  writeCount = 0
   readonly #folders = new Map<string, Folder>()
   #boots = 0
 
@@ -144,6 +146,7 @@ export class RoomDisk {
   #diskOf(name: string, { files, identity }: Folder, process: Process): Disk {
     const reached = (): Disk => (process.isRunning ? files : new FaultyDisk(this.chance))
     const slowly = async (act: () => Promise<void>): Promise<void> => {
+      this.writeCount += 1
       await process.sleep(this.writeMs / 2)
       if (this.fails(name)) throw Object.assign(new Error('ENOSPC: no space left on device'), { code: 'ENOSPC' })
       await act()

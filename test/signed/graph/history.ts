@@ -8,6 +8,7 @@
  * - strays are neither fetched nor sent, and blocked identities are not stored.
  */
 import { identityIn } from '../../../lib/protocol/signed/identity.js'
+import { idleFaults } from '../../sim/idle.js'
 import { ann, carl, eve, Hand, person, record, type Person } from '../hosts.js'
 import { search } from './reach-history.js'
 import { madeUp, World, type Device, type DeviceOptions } from './world.js'
@@ -53,6 +54,7 @@ class History {
     }
     this.#checkLinks()
     this.#checkEnd()
+    if (this.faults.length === 0) this.#checkRest()
   }
 
   #begin(): void {
@@ -153,6 +155,13 @@ class History {
     const [phone, laptop] = this.#phones.map(({ graph }) => [...graph.value].map(String).sort().join())
     if (phone !== laptop) this.faults.push('two devices of one person differ')
     this.#checkKept()
+  }
+
+  #checkRest(): void {
+    const [world, all] = [this.#world, this.#all]
+    for (const [i, device] of all.slice(1).entries()) world.link(all[world.chance.whole(0, i)] as Device, device)
+    world.clock.run(4_000)
+    this.faults.push(...idleFaults({ clock: world.clock, stores: all.map(({ store }) => store) }))
   }
 
   #checkPhone(phone: Device, archive: Device): void {
