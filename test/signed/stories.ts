@@ -80,6 +80,15 @@ export const stories = {
     same(b.counter('n').value, 1)
   },
 
+  'refuses a change that a relay has added to a signed message'(clock = new Clock()): void {
+    const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
+    a.counter('n').increment()
+    const [real] = record(clock, a) as [Sealed]
+    const refused = refusalsOf(b)
+    new Hand(clock, b, eve).send({ ...real, q: [1, 1], n: ['n', 'm'], p: ['', ''], e: [null, null], c: [1, 9] })
+    same([counts(b, 'nm'), refused], [[1, 0], { signature: 1 }])
+  },
+
   'sends nothing of a hidden identity, even on request'(clock = new Clock()): void {
     const [pub, b, e] = [hostOf(clock, carl), hostOf(clock, bob), hostOf(clock, eve)]
     link(pub, b)
