@@ -175,7 +175,7 @@ async function pageOf(world: World): Promise<{ page: Page; say: (message: unknow
     far = ends[1]
     return ends[0]
   }
-  const page = world.page({ route: () => ({ dial }) as unknown as Server })
+  const page = world.page({ route: () => ({ dial }) })
   const { client } = page
   const handles = [
     client.counter('calls'),
