@@ -9,7 +9,7 @@ import { openJournal } from '../../lib/entries/journal.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/entries/kinds.js'
 import { Clock } from '../support/clock.js'
 import { lack } from '../support/lack.js'
-import { openRelease, versions, type Project, type Version } from '../support/released.js'
+import { isAtLeast, openRelease, versions, type Project, type Version } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'
 
 type Main = typeof import('../../index.js')
@@ -177,7 +177,7 @@ async function playKnown(project: Project, version: Version): Promise<void> {
   }
 }
 
-function playExpiring(project: Project, version: string): void {
+function playExpiring(project: Project, version: Version): void {
   test(`today's hosts reuse expiring names when a host of ${version} is between them`, async (t) => {
     const old = await project.load<Main>('.')
     const clock = new Clock()
@@ -197,7 +197,9 @@ function playExpiring(project: Project, version: string): void {
       reader.counter('total').reset()
       clock.run(500 + minutes * 60_000)
     }
-    t.deepEqual([alpha, beta, between].map((store) => [store.coherent, store.counter('total').value]), Array(3).fill([true, 0]))
+    // A reset is a deletion of counts, which a host before 0.4.0 only forwards.
+    const totals = [[true, 0], [true, 0], [true, isAtLeast(version, '0.4.0') ? 0 : 30]]
+    t.deepEqual([alpha, beta, between].map((store) => [store.coherent, store.counter('total').value]), totals)
   })
 }
 
