@@ -127,6 +127,7 @@ pull(alpha.changes({ old: false, live: true }), pull.drain(({ name }) => live.pu
 beta.counter('later').increment()
 await until(() => live.length > 0)
 say('live changes', live)
+await beta.settled()
 
 cut()
 await until(() => !alpha.coherent)
