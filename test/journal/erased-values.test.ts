@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { MemoryLevel } from 'memory-level'
 import test from 'tape'
-import { createStore, type Store } from '../../index.js'
+import { createStore, limits, type Store } from '../../index.js'
 import { expiringRegister } from '../../lib/entries/kinds.js'
 import { openJournal, type Journal } from '../../lib/entries/journal.js'
 import { openLevel } from '../../lib/entries/level.js'
@@ -83,7 +83,7 @@ for (const [where, open] of Object.entries(places)) {
 }
 
 for (const [where, open] of Object.entries(places)) {
-  test(`removes a deleted value from ${where} when the host has stopped before it was due`, slow, async (t) => {
+  test(`removes a deleted value from ${where} at a start when it has become due while the host was stopped`, slow, async (t) => {
     const folder = mkdtempSync(join(root, 'host-'))
     const runs = [
       (store: Store) => ['kept', 'deleted'].map((name) => store.register(name).write(`value-${name}-1`)),
@@ -93,7 +93,8 @@ for (const [where, open] of Object.entries(places)) {
     ]
     for (const work of runs) {
       const { journal, close } = await open(folder)
-      const store = createStore({ host: 'a', journal })
+      const laterMs = work === runs.at(-1) ? limits.scrubMs : 0
+      const store = createStore({ host: 'a', journal, now: () => Date.now() + laterMs })
       await work(store)
       await store.close()
       await close?.()
