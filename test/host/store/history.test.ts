@@ -81,9 +81,7 @@ test('estimates the history of a large store within 3 % when its names follow a 
 /** Each plays one day of a store that a limit ends within 100 days. */
 const days: [Filling['limit'], number, (clock: Clock, store: Store, day: number) => void][] = [
   ['cellsMax', 500, (clock, store) => visit(clock, store, (guest) => countIn(guest, 10))],
-  ['bytesMax', 2_000_000, (clock, store, day) => {
-    visit(clock, store, (guest) => [1, 2, 3].forEach((i) => guest.register(`r/${i}`).write(`${day}`.padEnd(10_000))))
-  }],
+  ['bytesMax', 2_000_000, (clock, store) => visit(clock, store, (guest) => countIn(guest, 150))],
   ['authorBytesMax', 400_000, (clock, store, day) => {
     for (let i = 0; i < 10; i += 1) store.register(`${day}/${i}`).write(i)
     for (let i = 0; i < 10; i += 1) store.delete({ kind: 'register', name: `${day}/${i}` })
