@@ -4,39 +4,26 @@
  * Both ask the server for one row more than they show. That row tells them whether more follows.
  */
 import { compareIn, cursorOf, type Page, type Position, type Selection } from '../../base/query.js'
-import { listOrder, queryFeature, type Hello, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
+import { listOrder, type Kind, type Row, type Topic } from '../../protocol/wire/client-messages.js'
 import type { WaitOptions } from './client.js'
 import { Value, type Reading, type ValueContext } from './value-handles.js'
 
 /** A client's handle on the last names with a prefix. */
 export class List<T, Name extends string = string> extends Value<[name: Name, value: T][]> {
-  /** The number of rows from which on the list is cut. */
-  private cutAt = Infinity
-
   /** @internal */
   constructor(kind: Kind, prefix: string, private readonly last: number, context: ValueContext) {
-    super(prefix, [kind, prefix, last], context, [], (rows) => rows.slice(-last).map((row) => [row[0], row[2]]))
+    super(prefix, [kind, prefix, last + 1, listOrder], context, [], (rows) => rows.slice(-last).map((row) => [row[0], row[2]]))
   }
 
-  /**
-   * Whether earlier names are left out. A server of 0.3.0 does not say that, so there it is true for
-   * every full list.
-   */
+  /** Whether earlier names are left out. */
   get more(): boolean {
     void this.value
-    return this.rows.size >= this.cutAt || this.merged.length > this.last
+    return this.rows.size > this.last || this.merged.length > this.last
   }
 
   /** Returns the value, whether the server keeps it current, and `more`. */
   override read(): Reading<[name: Name, value: T][]> & { more: boolean } {
     return { ...super.read(), more: this.more }
-  }
-
-  /** @internal */
-  override topicFor(hello: Hello): Topic {
-    const [kind, prefix, last] = this.topic as Topic
-    this.cutAt = hello.f?.includes(queryFeature) === true ? last + 1 : last
-    return this.cutAt > last ? [kind, prefix, this.cutAt, listOrder] : [kind, prefix, last]
   }
 
   /** @internal */
@@ -61,8 +48,8 @@ export class LiveQuery<T, Name extends string = string> extends Value<Page<T, Na
   /**
    * Resolves with the page once the server has sent it. It subscribes until then.
    *
-   * Rejects like `client.ready`; with `ERR_FULL` if the server has no space for another query by
-   * value; with `ERR_VERSION` if the server is older than 0.4.0.
+   * Rejects like `client.ready`, and with `ERR_FULL` if the server has no space for another query
+   * by value.
    */
   async ready(options: WaitOptions = {}): Promise<Page<T, Name>> {
     const stop = this.subscribe(() => {})
@@ -80,11 +67,6 @@ export class LiveQuery<T, Name extends string = string> extends Value<Page<T, Na
   /** @internal */
   override get isAwaited(): boolean {
     return this.waits > 0
-  }
-
-  /** @internal */
-  override topicFor(hello: Hello): Topic | null {
-    return hello.f?.includes(queryFeature) === true ? this.topic : null
   }
 }
 
