@@ -53,7 +53,8 @@ const hubs: Record<string, () => Promise<Hub>> = {
   'socket.io': async () => {
     const http = createServer()
     const server = new (await import('socket.io')).Server(http)
-    server.on('connection', (socket) => socket.on('disconnect', onEnd))
+    // `disconnect` comes before the WebSocket is closed, which is most of the work.
+    http.on('connection', (socket) => socket.on('close', onEnd))
     let calls = 0
     return {
       port: await portOf(http),
