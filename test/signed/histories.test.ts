@@ -4,9 +4,7 @@
 import test from 'tape'
 import { find } from '../sim/mutations.js'
 import { signedMutations } from '../sim/mutations/signed.js'
-import { plant } from '../sim/plant.js'
 import { faultsIn, knownSeeds, seedsOf, testOnce, toldOf } from '../sim/seeds.js'
-import { summariesEverywhere } from '../sim/sketches-everywhere.js'
 import { slow, slowAmong } from '../support/slow.js'
 import { signedHistory } from './history.js'
 import { stories } from './stories.js'
@@ -25,13 +23,6 @@ for (const [name, story] of Object.entries(stories)) {
 
 test('keeps every promise when relays lie, authors equivocate and backups are restored', slow, (t) => {
   const seeds = [...knownSeeds(29, 170, 195), ...seedsOf(100)]
-  t.deepEqual(faultsIn(seeds, signedHistory), [], toldOf(seeds))
-  t.end()
-})
-
-test('keeps every promise when even hosts with few authors begin with summaries', slow, (t) => {
-  t.teardown(plant(summariesEverywhere))
-  const seeds = seedsOf(50)
   t.deepEqual(faultsIn(seeds, signedHistory), [], toldOf(seeds))
   t.end()
 })

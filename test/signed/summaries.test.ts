@@ -82,16 +82,6 @@ test('ends the session when hashes of lists are malformed, or not due', (t) => {
   t.end()
 })
 
-test('ends the session when a summary is malformed, and ignores one that it did not ask for', (t) => {
-  const clock = new Clock()
-  const host = hostOf(clock, bob)
-  const byes = [null, ['vector'], ['vector', 'short'], ['vector', ''], ['other', '']].map((summary) => {
-    return new Hand(clock, host, ann).tell({ summary }).bye
-  })
-  t.deepEqual(byes, ['frame', 'frame', 'frame', null, null])
-  t.end()
-})
-
 /** A phone, and a pub that follows the phone's circle but for Eve, and more. */
 function differentHosts(clock: Clock): [Host, Host] {
   const [phone, pub] = equalHosts(clock, { follow: [...circle, eve] })

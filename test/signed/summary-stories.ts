@@ -1,5 +1,5 @@
 /**
- * Stories about sessions that begin with sketches, or with the summaries of older hosts. Each throws if a promise is broken.
+ * Stories about sessions that begin with sketches. Each throws if a promise is broken.
  */
 import { deepEqual, equal, ok } from 'node:assert'
 import type { Frame, Source } from '../../index.js'

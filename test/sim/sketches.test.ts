@@ -5,13 +5,12 @@ import test from 'tape'
 import { graphHistory } from '../signed/graph/history.js'
 import { keptFollowStories } from '../signed/kept-follow-stories.js'
 import { openingHistory } from '../signed/opening-history.js'
-import { summaryStories } from '../signed/summary-stories.js'
 import { slow } from '../support/slow.js'
 import { checkedNetwork } from './checked-networks.js'
 import { plant } from './plant.js'
 import { runSchedule } from './schedule.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
-import { sketchesEverywhere, summariesEverywhere } from './sketches-everywhere.js'
+import { sketchesEverywhere } from './sketches-everywhere.js'
 import { sorts } from './sorts.js'
 import { play } from './waits/history.js'
 import { scriptOf } from './waits/script.js'
@@ -44,7 +43,7 @@ test('sends no change in an idle reconnect when vectors are compared by sketches
   t.end()
 })
 
-const openings = { sketches: [sketchesEverywhere], summaries: summariesEverywhere, 'what their sizes choose': [] }
+const openings = { sketches: [sketchesEverywhere], 'what their sizes choose': [] }
 
 for (const [how, patches] of Object.entries(openings)) {
   test(`loses no post under cuts, blocks and unfollows when sessions open with ${how}`, slow, (t) => {
@@ -54,12 +53,6 @@ for (const [how, patches] of Object.entries(openings)) {
     t.end()
   })
 }
-
-testOnce('passes the stories of signed openings when hosts use the summaries of older versions', slow, (t) => {
-  t.teardown(plant(summariesEverywhere))
-  for (const [name, story] of Object.entries(summaryStories)) t.doesNotThrow(() => story(), name)
-  t.end()
-})
 
 for (const [name, story] of Object.entries(keptFollowStories)) {
   testOnce(name, slow, (t) => {

@@ -21,7 +21,6 @@ import { must } from '../wire/checks.js'
 import type { AuthorDigests, Frame } from '../wire/message.js'
 import { CatchUpWait } from './catch-up-wait.js'
 import type { Digests } from './digests.js'
-import type { LegacySummaries } from './legacy-summaries.js'
 
 /** The most authors in one message. Part of the protocol. */
 export const digestsMax = 256
@@ -99,7 +98,6 @@ export class DigestComparison {
   constructor(
     private readonly session: Session,
     private readonly digests: Digests,
-    private readonly summaries: LegacySummaries,
     /** Makes all sessions watch the authors that have changed. */
     private readonly spreadChanges: () => void
   ) {}
@@ -125,7 +123,7 @@ export class DigestComparison {
   }
 
   get #isGathering(): boolean {
-    return !this.#hasGathered && (this.#usesSketch || this.summaries.areUsed)
+    return !this.#hasGathered && this.#usesSketch
   }
 
   /** Call when an author leaves the log. */
@@ -170,7 +168,7 @@ export class DigestComparison {
     if (sketched !== undefined) return { digests: {}, ...sketched }
     const isIdle = session.serving && (!session.sends || sender.isServed) && sender.barrier?.hasFrames !== true
     if (!isIdle || session.withholds || session.peerWithholds) return null
-    if (this.sketch.isWaiting || this.summaries.awaits('digests')) return null
+    if (this.sketch.isWaiting) return null
     const isDue = now >= (this.#roundAt ?? now)
     if (this.#isGathering) return this.#gather(now, isDue)
     if (isDue && this.#stating.length + this.#asking.length === 0) this.#round(now)
@@ -196,15 +194,8 @@ export class DigestComparison {
 
   #compareGathered(now: number): Frame | null {
     // A later round may have stated an author again.
-    const items = [...new Map(this.#stating.splice(0))]
-    if (this.#usesSketch) {
-      this.sketch.begin(items, ([key, digest]) => `${key} ${digest}\n`)
-      return this.next(now)
-    }
-    return this.summaries.compare('digests', items, (isEqual) => {
-      if (isEqual) this.#takeAll(items)
-      else this.#stating = items
-    })
+    this.sketch.begin([...new Map(this.#stating.splice(0))], ([key, digest]) => `${key} ${digest}\n`)
+    return this.next(now)
   }
 
   /** The later horizon wins. If the peer's clock is far ahead, only cells that never expire are compared. */

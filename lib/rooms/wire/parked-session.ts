@@ -68,7 +68,7 @@ export class ParkedSession {
 
   /** Whether a frame only repeats what both ends know: a ping, an acknowledgement, or a signed room's digests. */
   private isRoutine(frame: Frame): boolean {
-    return 't' in frame || 'a' in frame || 'digests' in frame || ('summary' in frame && frame.summary[0] === 'digests')
+    return 't' in frame || 'a' in frame || 'digests' in frame
   }
 
   #read(): void {

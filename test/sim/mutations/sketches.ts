@@ -2,7 +2,6 @@
  * Defines planted bugs in sketches, and in the follows that a host keeps of its peers.
  */
 import type { EntrySnapshot } from '../../../lib/protocol/sync/ack-sender.js'
-import { replaySummaries } from '../../signed/golden-sessions.js'
 import { keptFollowStories } from '../../signed/kept-follow-stories.js'
 import { summaryStories } from '../../signed/summary-stories.js'
 import type { Mutation } from '../mutations.js'
@@ -10,7 +9,7 @@ import { sketchStories } from '../sketch-stories.js'
 import { replace, type Patch } from '../plant.js'
 import { sketchesEverywhere } from '../sketches-everywhere.js'
 
-const stories = { ...sketchStories, ...summaryStories, ...keptFollowStories, replaySummaries }
+const stories = { ...sketchStories, ...summaryStories, ...keptFollowStories }
 
 function story(name: keyof typeof stories): () => boolean {
   return () => {
@@ -218,10 +217,5 @@ export const sketchMutations: readonly Mutation[] = [
     name: 'a list of any length is kept',
     story: story('lets a stranger send its list again when that is far longer than the store'),
     patches: [replace('whether a list is short enough to keep', () => () => true)]
-  },
-  {
-    name: 'an older host gets no summaries',
-    story: story('replaySummaries'),
-    patches: [replace('whether a host offers summaries', () => () => false)]
   }
 ]
