@@ -10,7 +10,7 @@ import { count, crowdOf } from './follow-stories.js'
 import { ann, bob, carl, eve, give, hostOf, link, Machine, meet, seal, type Host, type HostOptions } from './hosts.js'
 import { SteppedLink } from './stepped-link.js'
 
-/** A list that is long enough for a summary. */
+/** A list that is long enough to be sent as a hash. */
 export const circle = [ann, bob, carl, ...crowdOf(80)]
 
 /** Gives each host the same lives of Ann. Each has counted 1 in `old`. */
@@ -134,7 +134,7 @@ export const summaryStories = {
     clock.run(30_000)
     deepEqual(hosts.map((host) => host.counter('n').value), [2, 2])
   },
-  'acknowledges no change by a summary when the journal lacks it'(): void {
+  'acknowledges no change by a sketch when the journal lacks it'(): void {
     const clock = new Clock()
     const [phone, machine] = [count(hostOf(clock, bob), 1), new Machine(clock, carl)]
     giveLives(clock, [phone, machine.host])

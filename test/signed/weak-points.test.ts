@@ -60,7 +60,7 @@ test('ends the session when the proof has a point of small order, although the p
     const peer = new FakePeer(credulousHost(clock).createStream())
     peer.say({ v: 1, h: `${identity}/a`, i: '1', net, x: '-', f: ['signed'], nonce: '0'.repeat(32) })
     clock.run(1)
-    peer.say({ proof: [], sig: signature })
+    peer.say({ proof: [], sig: signature, follows: 0 })
     clock.run(1)
     return peer.heard.find((frame) => 'b' in frame)?.b ?? null
   })

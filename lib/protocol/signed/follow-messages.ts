@@ -7,7 +7,7 @@
  */
 import { fromBase64, toBase64 } from '../../base/base64.js'
 import type { Follow } from '../wire/message.js'
-import { shortDigits } from './identity.js'
+import { keyDigits } from './identity.js'
 
 /** A codec that indents its JSON adds at most about this many bytes to each key. */
 const paddingBytes = 16
@@ -21,11 +21,9 @@ export const keysPerDigit = 6
 /** What a message says about one key. With both, the peer sends the identity's changes again. */
 export type Entry = { key: string; unfollows: boolean; follows: boolean }
 
-/** Returns at least one message. Each fits a frame, if the keys have so many `digits`. */
-export function messagesOf(entries: readonly Entry[], all: boolean, digits: number, frameBytesMax: number): Follow[] {
-  // A peer of 0.4.0, which has the short keys, reads only the first message as the list.
-  const bytesMax = digits === shortDigits ? frameBytesMax : Math.min(frameBytesMax, messageBytesMax)
-  const keysMax = Math.floor(bytesMax / (digits + paddingBytes))
+/** Returns at least one message. Each fits a frame. */
+export function messagesOf(entries: readonly Entry[], all: boolean, frameBytesMax: number): Follow[] {
+  const keysMax = Math.floor(Math.min(frameBytesMax, messageBytesMax) / (keyDigits + paddingBytes))
   let message: Follow = { follow: [], unfollow: [], all }
   const messages = [message]
   for (const { key, unfollows, follows } of entries) {

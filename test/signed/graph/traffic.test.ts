@@ -2,7 +2,7 @@
  * Tests what follows, unfollows and blocks write, and what they make sessions send.
  */
 import test from 'tape'
-import { shortDigits } from '../../../lib/protocol/signed/identity.js'
+import { keyDigits } from '../../../lib/protocol/signed/identity.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { slow } from '../../support/slow.js'
 import { thrown } from '../../support/thrown.js'
@@ -114,7 +114,7 @@ test('ends a session whose peer follows an identity again and again, and repeats
   anns.graph.follow(eve.id)
   const posts = record(world.clock, eves.store)
   const hand = new Hand(world.clock, anns.store, carl).send(...posts)
-  const key = eve.id.slice(1, 1 + shortDigits)
+  const key = eve.id.slice(1, 1 + keyDigits)
   const byeAfter = (rounds: number): string | null => {
     for (let i = 0; i < rounds && hand.bye === null; i++) {
       hand.tell({ follow: [], unfollow: [key], all: true }).tell({ follow: [key], unfollow: [], all: true }).send(...posts)
