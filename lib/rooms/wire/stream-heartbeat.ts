@@ -12,9 +12,6 @@ const restPingsMin = 12
 /** With many sessions, each adds so many intervals. So their pings together do not grow with their number. */
 const restPingsEach = 2
 
-/** 0.5.0 runs so many sessions on a stream by default. The pings of many more could fill a slow link. */
-const fewSessions = 32
-
 /** A session that relies on the stream's heartbeat. */
 type Relying = { standAlone(): void }
 
@@ -37,16 +34,6 @@ export class StreamHeartbeat {
   /** The time between two pings of an idle session. */
   get restMs(): number {
     return Math.max(restPingsMin, restPingsEach * this.#sessions.size) * this.pingMs
-  }
-
-  /**
-   * Whether a session must go on pinging, because its shortest round trip is long.
-   *
-   * A peer of 0.5.0 counts only that session's frames. Once this end rests, the next frame is the answer to
-   * the peer's ping, and would come too late.
-   */
-  isTooSlow(rttMs: number): boolean {
-    return rttMs > this.pingMs / 2 && this.#sessions.size <= fewSessions
   }
 
   add(session: Relying): void {
