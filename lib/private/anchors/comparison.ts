@@ -8,9 +8,6 @@ import { minuteMs, type ContentSums } from './content-sums.js'
 import { commonMinuteOf, sumAt, type Ladder } from './expiry-ladder.js'
 import { LastWritesMark } from './last-writes-mark.js'
 
-/** `lasting` leaves out the names that end within this many hours. It is compared only until then. */
-const lastingHours = 24
-
 /**
  * `residue` is this host's checksum minus the other's, and is never 0. It depends only on the cells
  * that differ, so it identifies a difference while members go on writing.
@@ -43,13 +40,10 @@ export class AnchorComparison {
 
   get holdings(): Holdings {
     const { mark: { text, unanchored }, minute, sums } = this
-    const from = Math.ceil(minute / 60) + lastingHours
     return this.#holdings ??= {
       mark: text,
       unanchored,
       forever: this.#forever,
-      from,
-      lasting: sums.from(60 * from),
       ladder: sums.ladderFrom(minute),
       cells: sums.cellsForever,
       kinds: this.#kinds
@@ -93,16 +87,13 @@ export class AnchorComparison {
 
   /** Also leaves out the names that have expired at `expiredAt`. */
   differenceTo(anchor: Anchor, expiredAt = 0): Difference | null {
-    const { ladder, from, lasting, kinds } = anchor
+    const { kinds } = anchor
     if (kinds !== null && !this.knowsSameKinds(anchor)) {
       return differenceBy(lowLaneOf(this.sums.builtInForever) - lowLaneOf(kinds[0]), false)
     }
     const first = Math.max(this.minute, minuteAfter(expiredAt))
     const difference = this.#differenceOf([anchor], [], first)
-    if (anchor.forever !== this.#forever) return difference ?? { residue: 1, isInExpiring: false }
-    if (difference !== null || ladder !== null || first > 60 * from) return difference
-    // An anchor of 0.5.0 has no ladder.
-    return differenceBy(lowLaneOf(this.sums.from(60 * from)) - lowLaneOf(lasting), true)
+    return anchor.forever === this.#forever ? difference : difference ?? { residue: 1, isInExpiring: false }
   }
 
   /** The anchors that would have this host's mark if its last write were `last`. */

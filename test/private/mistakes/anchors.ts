@@ -97,7 +97,7 @@ export const anchorMistakes: readonly Mistake[] = [
     story: 'fills a hole in a name that expires in a week',
     patches: [replace('the difference to an anchor', (real) =>
       function(anchor) {
-        return real.call(this, { ...anchor, from: 0, ladder: null })
+        return real.call(this, { ...anchor, ladder: null })
       })]
   },
   { name: 'a difference is not repaired', story: hole, patches: [replace('the exchange of all changes', () => () => false)] },
