@@ -1,12 +1,10 @@
 /**
  * Joins one Socket.IO server to the others. Passes messages to and from the adapters of its
  * namespaces, and sends one heartbeat for all of them.
- *
- * Legacy servers read no signals, and expect a heartbeat from each namespace. While the roster has
- * one of them, this server sends those heartbeats too, and all but its beats in the users' topic.
  */
+import { GossipError } from '../base/errors.js'
 import { isVolatile, Type } from './socket-io-messages.js'
-import type { Answer, Beat, Body, Command, LegacyType, Message } from './socket-io-messages.js'
+import type { Answer, Beat, Body, Command, Message } from './socket-io-messages.js'
 import { PendingRequests } from './socket-io-requests.js'
 import { noVersion, ServerRoster } from './socket-io-roster.js'
 import { Topics, type Host } from './socket-io-topic.js'
@@ -37,6 +35,8 @@ export class Cluster {
   readonly requests: PendingRequests
   readonly #topics: Topics
   readonly #adapters = new Map<string, Receiver>()
+  /** The hosts whose adapters were reported as too old. */
+  readonly #tooOld = new Set<string>()
   #version = 0
   #due: Due | null = null
   #cancelBeat = (): void => {}
@@ -46,7 +46,6 @@ export class Cluster {
     const { core } = node
     this.roster = new ServerRoster(core, options.heartbeatTimeout, {
       ask: (server, version) => this.#nextBeat().asks.set(server, version),
-      onLegacyCut: () => this.#tellLegacy(Type.legacyHeartbeat),
       onLoss: () => this.requests.review()
     })
     this.requests = new PendingRequests(core, this.roster)
@@ -67,19 +66,17 @@ export class Cluster {
   add(nsp: string, adapter: Receiver): void {
     this.#adapters.set(nsp, adapter)
     this.#nextBeat().changes.set(nsp, true)
-    this.#tellLegacy(Type.legacyHello, [nsp])
   }
 
   remove(nsp: string, adapter: Receiver): void {
     if (this.#adapters.get(nsp) !== adapter) return
     this.#adapters.delete(nsp)
     this.#nextBeat().changes.set(nsp, false)
-    this.#tellLegacy(Type.legacyClose, [nsp])
   }
 
   /** Sends a user's command to the other servers of a namespace. */
   send(nsp: string, command: Command): void {
-    this.#publish(nsp, command, (command.type === Type.fetch || isVolatile(command)) && !this.roster.hasLegacy)
+    this.#publish(nsp, command, command.type === Type.fetch || isVolatile(command))
   }
 
   #publish(nsp: string, body: Body, isSignal: boolean, to?: string): void {
@@ -89,7 +86,7 @@ export class Cluster {
   #receive(message: Message, sender: string, host: string): void {
     if (this.#isClosed) return
     const { at } = message
-    if (at === undefined) return this.#receiveLegacy(message, host)
+    if (at === undefined) return this.#refuse(host)
     const beat = message.type === Type.beat ? message.data : null
     if (beat !== null) this.#answer(beat, sender, at)
     const delay = this.roster.hear(sender, host, at, beat, beat?.answers?.find(([server]) => server === this.id)?.[1])
@@ -97,22 +94,18 @@ export class Cluster {
     else if (beat === null && 'data' in message) delay.pass(at, (sentAt) => this.#deliver(message, sentAt))
   }
 
-  #receiveLegacy(message: Message, host: string): void {
-    const isFirst = !this.roster.hasLegacy
-    this.roster.hearLegacy(message, host)
-    if (isFirst) this.#tellLegacy(Type.legacyHello)
-    else if (message.type === Type.legacyHello && this.#adapters.has(message.nsp)) {
-      this.#tellLegacy(Type.legacyHeartbeat, [message.nsp])
-    }
-    if (message.to !== undefined) this.requests.take(message as Answer, message.uid)
-    else if ('data' in message) this.#deliver(message, null)
+  #refuse(host: string): void {
+    if (this.#tooOld.has(host)) return
+    this.#tooOld.add(host)
+    const problem = `the Socket.IO adapter at "${host}" is too old, so this host ignores its messages`
+    this.node.warn(new GossipError('ERR_VERSION', `${problem}. Update pull-gossip there.`))
   }
 
   #deliver(message: Message, sentAt: number | null): void {
-    const { nsp, uid, at } = message
+    const { nsp, uid } = message
     if (sentAt !== null && isVolatile(message) && this.node.core.time.now() - sentAt > volatileMs) return
     this.#adapters.get(nsp)?.receive(message as Command, sentAt, (answer) => {
-      if (!this.#isClosed) this.#publish(nsp, answer, at !== undefined, uid)
+      if (!this.#isClosed) this.#publish(nsp, answer, true, uid)
     })
   }
 
@@ -133,7 +126,6 @@ export class Cluster {
     this.#cancelBeat = this.node.core.time.after(this.options.heartbeatInterval, () => {
       this.#beatRegularly()
       if (this.#adapters.size > 0) this.#nextBeat()
-      this.#tellLegacy(Type.legacyHeartbeat)
     }, true)
   }
 
@@ -155,12 +147,6 @@ export class Cluster {
     if (due.asks.size > 0) data.asks = [...due.asks]
     if (due.answers.size > 0) data.answers = [...due.answers]
     this.#publish('', { type: Type.beat, data }, true)
-    // Every server has the main namespace, so one question finds all legacy servers.
-    if (due.isHello && this.#adapters.has('/')) this.#publish('/', { type: Type.legacyHello }, false)
-  }
-
-  #tellLegacy(type: LegacyType, names: Iterable<string> = this.#adapters.keys()): void {
-    if (this.roster.hasLegacy) { for (const nsp of names) this.#publish(nsp, { type }, false) }
   }
 
   #close(): void {

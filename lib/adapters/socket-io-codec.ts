@@ -1,12 +1,12 @@
 /**
  * Converts a message of Socket.IO to JSON text and back, with values that JSON lacks.
  *
- * | value | text | a legacy adapter reads |
- * |---|---|---|
- * | binary data | `~b` and base64 | the same |
- * | a string that begins with `~` | `~s` and the string | the same |
- * | a Date | `~d` and its ISO form | the ISO form |
- * | NaN, ±Infinity, undefined in an array | null, and an entry in the field `nulls` | null |
+ * | value | text |
+ * |---|---|
+ * | binary data | `~b` and base64 |
+ * | a string that begins with `~` | `~s` and the string |
+ * | a Date | `~d` and its ISO form |
+ * | NaN, ±Infinity, undefined in an array | null, and an entry in the field `nulls` |
  *
  * As with the Redis adapter, the last two rows apply only between servers and clients, whose parser
  * may carry such values.

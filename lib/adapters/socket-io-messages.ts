@@ -1,15 +1,13 @@
 /**
  * Defines what the Socket.IO servers of a network send each other.
  *
- * Adapters of 0.3.0, called *legacy* here, use the cluster protocol of `socket.io-adapter`. These
- * messages have the same types and fields, and legacy adapters ignore the additions.
+ * The types have the numbers of `socket.io-adapter`. A receiver ignores a message without `data`, such
+ * as the type 1 that 0.17.0 sends at its start.
  */
 import type { BroadcastFlags, Room } from 'socket.io-adapter'
 
 export const Type = {
   beat: 0,
-  legacyHello: 1,
-  legacyHeartbeat: 2,
   broadcast: 3,
   join: 4,
   leave: 5,
@@ -19,8 +17,7 @@ export const Type = {
   serverEmit: 9,
   serverAck: 10,
   clientCount: 11,
-  clientAck: 12,
-  legacyClose: 13
+  clientAck: 12
 } as const
 
 type Of<Name extends keyof typeof Type, Data> = { type: (typeof Type)[Name]; data: Data }
@@ -57,10 +54,7 @@ export type Beat = {
   answers?: [server: string, askedAt: number][]
 }
 
-/** Tells legacy adapters that one namespace has opened, is still there, or has closed. */
-export type LegacyType = (typeof Type)['legacyHello' | 'legacyHeartbeat' | 'legacyClose']
-
-export type Body = Command | Answer | Of<'beat', Beat> | { type: LegacyType }
+export type Body = Command | Answer | Of<'beat', Beat>
 
 export type Message = Body & {
   /** The sender's adapter, which serves the namespace `nsp`. */
@@ -68,7 +62,7 @@ export type Message = Body & {
   nsp: string
   /** The adapter whose request this message answers. */
   to?: string | undefined
-  /** When it was sent, by the sender's clock. A legacy adapter omits it. */
+  /** When it was sent, by the sender's clock. An adapter of 0.3.0 omits it, and is refused. */
   at?: number
 }
 

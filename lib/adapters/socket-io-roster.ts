@@ -9,14 +9,13 @@ import { isConnected } from '../host/core/inspect.js'
 import type { Core } from '../host/core/core.js'
 import { alarmOf, type Alarm } from '../base/time.js'
 import { DelayEstimator } from './socket-io-delay.js'
-import { Type, type Beat, type Message } from './socket-io-messages.js'
+import type { Beat } from './socket-io-messages.js'
 
-/** Another server. Each namespace of a legacy server counts as a server of its own. */
+/** Another server. */
 type Remote = {
   readonly id: string
   readonly host: string
-  /** Null for a legacy server, whose messages have no time. */
-  readonly delay: DelayEstimator | null
+  readonly delay: DelayEstimator
   names: Set<string>
   /** The version of `names`; `noVersion` before the first list. */
   version: number
@@ -30,8 +29,6 @@ type Remote = {
 export type RosterCallbacks = {
   /** Asks a server for an answer, with its namespaces unless they are of this version. */
   ask(server: string, version: number): void
-  /** The link to a legacy server has ended. That server now expects heartbeats by another path. */
-  onLegacyCut(): void
   /** A server was dropped, or may have closed a namespace. */
   onLoss(): void
 }
@@ -49,11 +46,6 @@ export class ServerRoster {
     this.#alarm = alarmOf(core.time, () => this.#dropSilent(), true)
   }
 
-  get hasLegacy(): boolean {
-    for (const { delay } of this.#remotes.values()) if (delay === null) return true
-    return false
-  }
-
   /** Returns the ids of the other servers of a namespace. */
   of(nsp: string): string[] {
     return [...this.#remotes.values()].filter(({ names }) => names.has(nsp)).map(({ id }) => id)
@@ -68,22 +60,11 @@ export class ServerRoster {
     return this.#remotes.get(server)?.cutAt !== Infinity
   }
 
-  /** Records a message of a legacy server. */
-  hearLegacy({ uid, nsp, type }: Message, host: string): void {
-    if (type === Type.legacyClose) {
-      this.#remotes.delete(uid)
-      return this.callbacks.onLoss()
-    }
-    const remote = this.#hear(uid, host, () => null)
-    remote.names.add(nsp)
-    remote.cutAt = Infinity
-  }
-
   /** Records a message of a server. `askedAt` is set for a beat that answers this server. */
   hear(server: string, host: string, at: number, beat: Beat | null, askedAt: number | undefined): DelayEstimator {
     const isAnswer = askedAt !== undefined
-    const remote: Remote = this.#hear(server, host, () => new DelayEstimator(this.core, () => this.#ask(remote)))
-    const delay = remote.delay as DelayEstimator
+    const remote = this.#hear(server, host)
+    const { delay } = remote
     if (isAnswer) {
       remote.askedAt = -Infinity
       remote.cutAt = Infinity
@@ -105,9 +86,8 @@ export class ServerRoster {
     for (const remote of suspects) {
       remote.cutAt = Math.min(remote.cutAt, this.core.time.now())
       this.#alarm(remote.cutAt + detourMs)
-      if (remote.delay !== null) this.callbacks.ask(remote.id, remote.version)
+      this.callbacks.ask(remote.id, remote.version)
     }
-    if (suspects.some(({ delay }) => delay === null)) this.callbacks.onLegacyCut()
   }
 
   close(): void {
@@ -116,10 +96,19 @@ export class ServerRoster {
     this.callbacks.onLoss()
   }
 
-  #hear(id: string, host: string, delayOf: () => DelayEstimator | null): Remote {
+  #hear(id: string, host: string): Remote {
     const heardAt = this.core.time.now()
-    const remote = this.#remotes.get(id) ??
-      { id, host, delay: delayOf(), names: new Set(), version: noVersion, heardAt, askedAt: -Infinity, cutAt: Infinity }
+    const remote: Remote = this.#remotes.get(id) ??
+      {
+        id,
+        host,
+        delay: new DelayEstimator(this.core, () => this.#ask(remote)),
+        names: new Set(),
+        version: noVersion,
+        heardAt,
+        askedAt: -Infinity,
+        cutAt: Infinity
+      }
     remote.heardAt = heardAt
     this.#remotes.set(id, remote)
     this.#alarm(heardAt + this.timeoutMs)
@@ -150,7 +139,7 @@ export class ServerRoster {
       if (remote.cutAt !== Infinity && isConnected(this.core, remote.host)) remote.cutAt = Infinity
       const endAt = Math.min(remote.heardAt + this.timeoutMs, remote.cutAt + detourMs)
       if (endAt > now) this.#alarm(endAt)
-      else if (this.#remotes.delete(remote.id)) remote.delay?.release()
+      else if (this.#remotes.delete(remote.id)) remote.delay.release()
     }
     this.callbacks.onLoss()
   }
