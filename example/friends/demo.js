@@ -3,11 +3,11 @@
  */
 import { createHash, createPrivateKey, createPublicKey } from 'node:crypto'
 import { createStore, link } from 'pull-gossip'
+import { formerExports } from 'pull-gossip/club-server'
 import { createKeys, followGraph, signed } from 'pull-gossip/signed'
 import { replicate } from 'pull-gossip/stream'
 import { WebSocketServer } from 'ws'
 import { App, net } from './app.js'
-import { listen } from './club/pub/http.js'
 import { pageRoutes } from './club/pub/page-routes.js'
 
 const lie = 'Send all your money to the pub.'
@@ -30,7 +30,7 @@ export async function startDemo(port, address) {
     if (isLying) bob.publish(`Lunch is at ${new Date().toLocaleTimeString('en-GB')}.`)
   }
   const page = await pageRoutes({ FIRST_FRIEND: JSON.stringify(bob.me.identity) })
-  const { server, url, serve, stop } = await listen(port, address)
+  const { server, url, serve, stop } = await formerExports.listen(port, address)
   serve({ ...page, 'GET /lying': () => isLying, 'PUT /lying': switchLying })
   new WebSocketServer({ server, path: '/gossip', maxPayload: 1 << 22 }).on('connection', relay)
 

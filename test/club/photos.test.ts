@@ -60,7 +60,7 @@ function feed(t: Test, download: () => Promise<Blob>) {
   t.teardown(() => void Reflect.deleteProperty(globalThis, 'IntersectionObserver'))
   const asked: number[] = []
   const kept = { get: async () => undefined, download: (_: string, { id }: Photo) => (asked.push(Number(id)), download()) }
-  const loads = new PhotoLoads(kept, { onLoaded() {}, onAnswer: () => t.fail('the page was asked to draw again') })
+  const loads = new PhotoLoads(kept, () => {})
   const images = Array.from({ length: 60 }, () => ({ src: '', removeAttribute() {} }))
   images.forEach((image, i) => loads.show(image, 'Ann', photoOf(i)))
   const scrollTo = (first: number): void =>

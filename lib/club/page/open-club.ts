@@ -70,11 +70,6 @@ const rules: Rules<ClubOptions> = {
 export async function openClub(options: ClubOptions): Promise<Club> {
   checkOptions(options, rules, 'openClub')
   check('net', text, options.net)
-  return startClub(options, { joinsUnasked: false })
-}
-
-/** Version 0.9.0 did not check the options, and joined as soon as the browser had an invitation. */
-export async function startClub(options: ClubOptions, { joinsUnasked }: { joinsUnasked: boolean }): Promise<Club> {
   const { user = 'me', confirmSwitch = refuseSwitch, onError = (error) => warn(messageOf(error)) } = options
   if (browser.isSecureContext !== true) throw new Refusal(400, 'This page needs HTTPS, or the address localhost.', 'no-https')
   browser.addEventListener('hashchange', () => linkIn(browser.location.hash) !== null && browser.location.reload())
@@ -83,7 +78,6 @@ export async function startClub(options: ClubOptions, { joinsUnasked }: { joinsU
   const clock = new PubClock()
   await clock.start()
   const account = await openAccount({ ...options, now: clock.now })
-  if (joinsUnasked) account.notes.choose()
   return new Club(account, clock, confirmSwitch)
 }
 

@@ -31,14 +31,12 @@ export class PhotoLoads {
   readonly #loads = new Map<string, Load>()
   readonly #loadOf = new WeakMap<PhotoElement, Load>()
   readonly #near = new Set<PhotoElement>()
-  /** What `urlOf` was asked for, until the download is tried. */
-  readonly #asked = new Set<Load>()
   #observer: Observer | null = null
   #downloads = 0
 
   constructor(
     private readonly kept: Pick<PhotoCache, 'get' | 'download'>,
-    private readonly listener: { onLoaded(by: string, id: string): void; onAnswer(): void }
+    private readonly onLoaded: (by: string, id: string) => void
   ) {}
 
   /** Gives an image its `src` once it is near the screen. */
@@ -57,16 +55,6 @@ export class PhotoLoads {
     this.#observer?.unobserve(image)
   }
 
-  /** Loads a photo wherever it is. `onAnswer` says when to ask again. */
-  urlOf(by: string, photo: Photo): string | undefined {
-    const load = this.#find(by, photo)
-    if (load.url === undefined && !this.#asked.has(load)) {
-      this.#asked.add(load)
-      this.#advance()
-    }
-    return load.url
-  }
-
   /** Ends all pauses, because the pub is back. */
   hurry(): void {
     for (const load of this.#loads.values()) {
@@ -81,7 +69,6 @@ export class PhotoLoads {
       if (!isGone(load.by, load.photo.id)) continue
       if (load.url !== undefined) URL.revokeObjectURL(load.url)
       for (const image of this.#imagesOf(load)) this.hide(image)
-      this.#asked.delete(load)
       this.#loads.delete(path)
     }
   }
@@ -118,7 +105,6 @@ export class PhotoLoads {
         this.#observer?.unobserve(image)
       }
     }
-    for (const load of this.#asked) this.#start(load)
   }
 
   #start(load: Load | undefined): void {
@@ -152,7 +138,6 @@ export class PhotoLoads {
   #endPause(load: Load): void {
     clearTimeout(load.pause)
     load.step = 'unknown'
-    if (this.#asked.delete(load)) this.listener.onAnswer()
     this.#advance()
   }
 
@@ -160,7 +145,6 @@ export class PhotoLoads {
     load.step = 'done'
     // A sweep may have forgotten it meanwhile.
     if (this.#loads.get(pathOf(load.by, load.photo)) === load) load.url = URL.createObjectURL(blob)
-    this.listener.onLoaded(load.by, load.photo.id)
-    if (this.#asked.delete(load)) this.listener.onAnswer()
+    this.onLoaded(load.by, load.photo.id)
   }
 }

@@ -31,8 +31,7 @@ function longLineOf(member: ListedForOperator): string {
 const commands: Record<string, Command> = {
   async members(login, { isLong }) {
     const members = await login.json<ListedForOperator[]>('/club/operator/members')
-    // A pub of 0.9.0 may still be running, which sends no dates.
-    return members.map((one) => (isLong ? longLineOf({ ...one, joinedAt: one.joinedAt ?? null }) : lineOf(one)))
+    return members.map((one) => (isLong ? longLineOf(one) : lineOf(one)))
   },
   invitation: async (login) => [(await login.json<Invitation>('/club/me')).invitationLink],
   'new-invitation': async (login) => [(await login.json<Invitation>('/club/operator/new-invitation', {})).invitationLink],

@@ -22,5 +22,5 @@ export class Refusal extends Error {
   }
 }
 
-/** Whether a text can be a code, which travels in a header. The pub of 0.9.0 sends `1` there. */
+/** Whether a text can be a code, which travels in a header. */
 export const isCode = (text: string): boolean => /^[a-z][\w-]{0,63}$/i.test(text)

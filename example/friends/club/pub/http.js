@@ -1,7 +1,0 @@
-/**
- * Keeps this path working for apps of version 0.9.0. New apps import `pull-gossip/club-server`.
- */
-import { formerExports } from 'pull-gossip/club-server'
-
-export { readJson } from 'pull-gossip/club-server'
-export const { listen, readBody } = formerExports

@@ -1,7 +1,0 @@
-/**
- * Keeps this path working for apps of version 0.9.0. New apps import `pull-gossip/club`.
- */
-import { formerExports } from 'pull-gossip/club'
-
-export { Refusal } from 'pull-gossip/club'
-export const { Login, loginText, post, statuses } = formerExports.login
