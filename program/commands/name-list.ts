@@ -51,8 +51,6 @@ export async function list<Item extends object>(
   for await (const answer of top === undefined ? partsOf(client, query, onWait) : topOf(client, query, top)) {
     if (!answer.coherent) whole = answer
     for (const row of answer.rows) {
-      // A host of an older version ignores the prefix, and returns all names.
-      if (!row.name.startsWith(prefix)) continue
       isEmpty = false
       const item = shown.itemOf(row)
       const fields = (): string[] => shown.columns.map((column) => terminal.data(String(item[column])))

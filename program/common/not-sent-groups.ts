@@ -3,8 +3,8 @@
  */
 import { notSentSentences } from './not-sent-sentences.js'
 
-/** A cell in an answer. Hosts before 0.3.0 send no `pending`, and later ones may add codes. */
-type Cell = { lackedBy: readonly string[]; pending?: readonly { host: string; why: string }[] }
+/** A cell in an answer. A later host may add codes. */
+type Cell = { pending: readonly { host: string; why: string }[] }
 
 /** The changes that one host has not acknowledged for one reason. */
 export type PendingGroup = {
@@ -17,12 +17,12 @@ export type PendingGroup = {
   reason: string
 }
 
-const sentences = new Map(Object.entries({ ...notSentSentences, unknown: 'This host is too old to report the reason.' }))
+const sentences = new Map(Object.entries(notSentSentences))
 
 /** Returns one group for each host and reason, sorted by host. */
 export function groupPending(cells: readonly Cell[]): PendingGroup[] {
   const counts = new Map<string, Map<string, number>>()
-  for (const { lackedBy, pending = lackedBy.map((host) => ({ host, why: 'unknown' })) } of cells) {
+  for (const { pending } of cells) {
     for (const { host, why } of pending) {
       const byReason = counts.get(host) ?? new Map<string, number>()
       counts.set(host, byReason.set(why, (byReason.get(why) ?? 0) + 1))

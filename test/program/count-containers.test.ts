@@ -47,7 +47,7 @@ class CountedLog implements Host {
 
   async get(path: string): Promise<unknown> {
     if (path === '/health') return { coherent: true, host: 'h' }
-    return path.startsWith('/names?') ? { coherent: true, rows: [] } : { value: JSON.parse(this.position) as unknown }
+    return path.startsWith('/names?') ? { coherent: true, next: null, rows: [] } : { value: JSON.parse(this.position) as unknown }
   }
 
   async post(_: string, body: unknown): Promise<unknown> {

@@ -53,12 +53,6 @@ async function explainedFrom(t: Test, cells: object[]): Promise<string[]> {
   return reasonsIn(await says(t, ['explain', 'calls', '--url', `http://127.0.0.1:${(server.address() as AddressInfo).port}`]))
 }
 
-test('names the lacking hosts when the host is of 0.2.0, which sends no reasons', async (t) => {
-  t.deepEqual(await explainedFrom(t, [{}]), [
-    '  beta has not acknowledged the change: This host is too old to report the reason. (unknown)'
-  ])
-})
-
 test('prints each reason of a host, and the code alone when a later version added it', async (t) => {
   const cells = ['forbidden', 'constructor', 'forbidden'].map((why) => ({ pending: [{ host: 'beta', why }] }))
   t.deepEqual(await explainedFrom(t, [...cells, { lackedBy: [], pending: [] }]), [

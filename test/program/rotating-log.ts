@@ -380,7 +380,7 @@ export class History {
     return {
       get: async (path) => {
         if (path === '/health') return { coherent: true, host: 'h' }
-        if (path.startsWith('/names?')) return { coherent: true, rows: [] }
+        if (path.startsWith('/names?')) return { coherent: true, next: null, rows: [] }
         return { value: this.store.register(decodeURIComponent(path.slice('/registers/'.length))).value ?? null }
       },
       post: async (_, body) => {
