@@ -11,8 +11,6 @@ export class Connections {
   readonly #all = new Map<Caller, Connection>()
   /** The event by which a caller of muxrpc 6 finds its connection. */
   readonly #whoIs = Symbol('pull-gossip')
-  /** The identity whose call came with its handshake, and so before `rpc:connect`. This end calls back. */
-  #earlyCaller: string | null = null
   /** Null while the store opens. */
   #host: Host | null = null
   #isClosed = false
@@ -23,8 +21,7 @@ export class Connections {
   add(rpc: Rpc, isDialler: boolean): void {
     // An earlier listener may have closed it.
     if (rpc.closed === true || this.#isClosed) return
-    const connection = new Connection(rpc, isDialler, isDialler || this.#earlyCaller === rpc.id)
-    this.#earlyCaller = null
+    const connection = new Connection(rpc, isDialler)
     this.#all.set(rpc, connection)
     rpc.on(this.#whoIs, (take: (found: Connection) => void) => take(connection))
     rpc.on('closed', () => {
@@ -39,9 +36,8 @@ export class Connections {
     if (this.#isClosed) return ended(noStore)
     let connection = this.#all.get(caller)
     caller._emit?.(this.#whoIs, (found: Connection) => (connection = found))
-    if (connection !== undefined) return connection.answer()
-    this.#earlyCaller = caller.id
-    return ended(true)
+    // A call can come with its handshake, and so before `rpc:connect`. The peer then calls again.
+    return connection?.answer() ?? ended(true)
   }
 
   /** Begins to replicate, also over the connections that came while the store opened. */
