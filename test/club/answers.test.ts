@@ -68,11 +68,6 @@ test("warns once, and calls no crash handler, when a listener of Node's WebSocke
   t.deepEqual([status, stderr.match(/PullGossipWarning.*closed/g)?.length], [0, 1], status === 0 ? undefined : stderr)
 })
 
-test("ends the process at an app's own uncaught error when a pub of 0.12.0 guards the process too", slow, async (t) => {
-  const { status, stderr } = leave('besideOld', 'throw')
-  t.deepEqual([status, /^Error: a bug of the app/m.test(stderr)], [1, true])
-})
-
 test("calls an app's crash handler for its own error after a late write when the club is loaded twice", slow, (t) => {
   const url = new URL('../../lib/club/server/cancel-source.ts', import.meta.url).href
   // Whether Node's adapter really writes late depends on its version, so the program imitates that error.

@@ -74,7 +74,6 @@ const sorts: Record<string, Record<string, Source>> = {
   // These are correct, but end long after their callers have left. `events` is sent as server-sent events.
   ending: { slow, events: slow, child, childToWeb: (stopped) => Readable.toWeb(child(stopped)) },
   relaying: { events: relay },
-  besideOld: { slow },
   usual: {
     small: (stopped) => file('small', stopped),
     large: (stopped) => file('large', stopped),
@@ -124,12 +123,6 @@ const routesAt = (prefix: string) =>
     const headers = name === 'events' ? { 'content-type': 'text/event-stream' } : {}
     return new Response(source(() => void running.delete(call)), { headers })
   }]))
-if (sort === 'besideOld') {
-  // This is how a pub of 0.12.0 survives a late write.
-  process.on('uncaughtExceptionMonitor', ({ code }: NodeJS.ErrnoException) => {
-    if (code === 'ERR_INVALID_STATE') process.once('uncaughtException', () => {})
-  })
-}
 if (sort === 'ending' || sort === 'relaying') {
   process.once('uncaughtException', (error) => {
     console.error(`The crash handler got ${error.stack}`)

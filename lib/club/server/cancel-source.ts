@@ -28,8 +28,7 @@ const reportedPlaces = new Set<string>()
 
 /** Cancels a stream, which ends a pending read too. */
 export function cancelSource(reader: ReadableStreamDefaultReader<Uint8Array>): void {
-  // It runs first, so that it never puts back a listener that a copy of 0.12.0 has added for the same error.
-  process.off('uncaughtExceptionMonitor', surviveLateWrite).prependListener('uncaughtExceptionMonitor', surviveLateWrite)
+  process.off('uncaughtExceptionMonitor', surviveLateWrite).on('uncaughtExceptionMonitor', surviveLateWrite)
   reader.cancel(new Cancelled('Nobody reads this answer any more.')).catch(report)
 }
 

@@ -62,16 +62,12 @@ export function notAdmitted({ id, room }: GroupRow): GossipError {
 async function replayFrom(requests: PubRequests, group: GroupRow, start: string, earlier: EarlierRoom[]): Promise<void> {
   const { ticket, formerTickets = {} } = group
   const first = formerTickets[start]
-  const [origin, ...later] = earlier.slice(earlier.findIndex(({ room }) => room === start))
-  if (first !== undefined) {
-    const between = later.filter(({ state }) => state === 'unknown').flatMap(({ room }) => formerTickets[room] ?? [])
-    // The newest rooms are the likeliest to have late members.
-    const refusal = await refusalIn(requests.replay([first, ...between.slice(2 - replayedMax), ticket]))
-    if (refusal === null) return
-    if (refusalOf(refusal) !== 'unsupported' || origin?.state === 'unknown') throw refusal
-  }
-  // A room that the pub serves can also be moved without its ticket, and at a pub of 0.6.0.
-  await requests.replace(start, ticket, 'move')
+  // A room that the pub serves can also be moved without its ticket.
+  if (first === undefined) return void await requests.replace(start, ticket, 'move')
+  const later = earlier.slice(earlier.findIndex(({ room }) => room === start)).slice(1)
+  const between = later.filter(({ state }) => state === 'unknown').flatMap(({ room }) => formerTickets[room] ?? [])
+  // The newest rooms are the likeliest to have late members.
+  await requests.replay([first, ...between.slice(2 - replayedMax), ticket])
 }
 
 function isStranding(word: Refusal | null): word is keyof typeof whyStranded {

@@ -15,11 +15,11 @@ import { readRows } from '../storage/index-entries.js'
 import type { RoomJournals } from '../storage/journals.js'
 import { clearData, connectionsTo, FencedDatabase } from '../../journal/tabs/fenced-database.js'
 import { isOfOtherOwner, PackedJournal } from '../../journal/tabs/packed-journal.js'
-import { RoomsLock } from './rooms-lock.js'
+import { TabLock } from '../../journal/tabs/tab-lock.js'
 
 export class PageJournals implements RoomJournals {
   /** Take it before any other call. The index's `close` releases it. */
-  readonly lock: RoomsLock
+  readonly lock: TabLock
   /** Missing in a browser that cannot list its databases. */
   readonly names?: () => Promise<string[]>
   #onCleared: () => void = ignore
@@ -29,7 +29,7 @@ export class PageJournals implements RoomJournals {
   #listed = new Set<string>()
 
   constructor(readonly prefix: string) {
-    this.lock = new RoomsLock(this.#databaseOf(''))
+    this.lock = new TabLock(this.#databaseOf(''))
     if (canListDatabases()) this.names = () => coded(this.#names())
   }
 
