@@ -3,8 +3,8 @@
  * added without a decision on whether it is a failure.
  *
  * Also warns when a user listens to an event that the emitter does not have, such as a misspelt one.
- * It is no error, and the listener is added: released versions accept any name, and a program may
- * emit events of its own on our objects. A bus has no such check, because users name its events.
+ * It is no error, and the listener is added: a program may emit events of its own on our objects.
+ * A bus has no such check, because users name its events.
  */
 import { shown } from './errors.js'
 import { didYouMean } from './typos.js'

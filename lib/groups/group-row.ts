@@ -42,7 +42,7 @@ type Row = {
   ticket: string
   /** The group's earlier rooms on this device. A journal that has one renames it. */
   former: readonly string[]
-  /** The tickets of `former`, by room. Version 0.6.0 has kept none. */
+  /** The tickets of `former`, by room. A row that 0.6.0 stored has none. */
   formerTickets?: Readonly<Record<string, string>>
   /** Whether this device asks the pub to admit the group. */
   isCreator: boolean
@@ -53,7 +53,7 @@ type Row = {
   move: Move | null
   /** The rooms that the pub keeps until this device has uploaded `room`. */
   replaced: readonly string[]
-  /** This device's writes that a renewal has copied, or that the pub has confirmed to version 0.6.0. */
+  /** This device's writes that a renewal has copied, or that 0.6.0 stored as confirmed by the pub. */
   sent: Readonly<Vector>
   /** Set while the pub is known to lack more of this copy than new writes (pub/sent-writes.ts). */
   isLacking?: true

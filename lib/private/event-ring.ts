@@ -42,7 +42,7 @@ export class EventRing {
   /** Returns null while the event may have a cell of its own. Events of like size share a ring. */
   addressOf(event: Content, { author, seq, said }: ClearFields): Address | null {
     const { gauge, gauge: { used, max } } = this
-    // A pub of 0.6.0 counts two bytes for each character of a box. Later pubs count less.
+    // This is more than a pub counts. It chooses the event's stored cell, so it must not change.
     const bytes = cellBytes + 2 * (2 * hashDigits + boxBytesFor(bytesOf(JSON.stringify(event))))
     if (used < roomyShare * max) {
       gauge.add(bytes)

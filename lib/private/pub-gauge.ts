@@ -11,7 +11,7 @@ import { defaultBytesMax } from './pub-room-options.js'
 const fillingPercent = 50
 
 export class PubGauge {
-  /** A pub of 0.5.0 tells nothing. Its room then counts as one of the default size. */
+  /** A pub need not have the feature `gauge`. Its room then counts as one of the default size. */
   max = defaultBytesMax
   used: number
   /** The pub's clock minus this host's monotonic one. */

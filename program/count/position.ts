@@ -14,7 +14,7 @@ export type PartialLine = {
   name: string | null
 }
 
-/** How far one file was counted, with its fingerprint. Version 0.1.0 has the first five fields. */
+/** How far one file was counted, with its fingerprint. 0.1.0 stored only the first five fields. */
 export type FilePosition = {
   dev: number
   ino: number
@@ -36,7 +36,7 @@ export type FilePosition = {
   reread?: number
 }
 
-/** The position of a log. The newest file's fields are at the top, where 0.1.0 reads them. */
+/** The position of a log. The newest file's fields are at the top. */
 export type Position = FilePosition & {
   /** The number of files started. It makes positions differ even if files have the same text. */
   turn?: number

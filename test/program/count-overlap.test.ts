@@ -52,7 +52,8 @@ class SharedLog {
 
   private answer(host: string, path: string): unknown {
     if (path === '/health') return { coherent: true, host }
-    if (path.startsWith('/names?')) return { coherent: true, next: null, rows: [...this.positions.keys()].map((name) => ({ name })) }
+    if (path.startsWith('/names?'))
+      return { coherent: true, next: null, rows: [...this.positions.keys()].map((name) => ({ name })) }
     return { value: this.positions.get(decodeURIComponent(path.replace('/registers/', ''))) ?? null }
   }
 

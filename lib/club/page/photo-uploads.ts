@@ -154,7 +154,7 @@ export class PhotoUploads {
     const { identity, tab } = this.account
     if (!isRefusedForDisk(tab.status.value.error)) return
     for (const id of [...this.#atPub].filter((one) => rows.isDeleted(identity, one))) {
-      // An older pub has no such route, and obeys the tombstone once it has space.
+      // If the request fails, the pub obeys the tombstone once it has space.
       await this.login.fetch(`/club/photo?id=${id}`, { method: 'DELETE' }).then(() => this.#atPub.delete(id), () => {})
     }
   }

@@ -15,7 +15,7 @@ let ownStartAt: number | undefined
 
 /**
  * Returns the text of a lock: process id, start time, unique token, PID scope, host name, thread
- * id. Earlier versions write the first three words, and read the first two.
+ * id. A lock that an early release has left has only the first three words.
  */
 export function nameOwner(): string {
   const token = Math.random().toString(36).slice(2)
@@ -40,8 +40,8 @@ export function isAlive(lock: string): boolean | null {
   }
   const now = startOf(Number(pid))
   if (start !== '-' && now !== null) return now === start && (thread === '' || startOf(`${pid}/task/${thread}`) !== null)
-  // Another process may have the id by now. But earlier versions write no scope and never renew
-  // their locks, so the id has to decide.
+  // Another process may have the id by now. But a lock without a scope is never renewed,
+  // so the id has to decide.
   return scope === undefined || isThisProcess(pid, start) ? true : null
 }
 

@@ -62,7 +62,7 @@ export class MeshDials {
       const { link, link: { member, peer } } = input
       if (member !== null && (input.type === 'hello' || peer === null)) this.#running.delete(member)
       this.#noteAnswer(input, now)
-      // The member has restarted without a list, as after a downgrade. It would end every link.
+      // The member has restarted without a list of members. It would end every link.
       if (input.type === 'hello' && member === input.peer.host && !link.isLasting) this.#neighbours.forget(member)
       const isParting = input.type === 'ended' && link.message !== null && this.links.open.get(link)?.session.byeCode === 'close'
       if (isParting && peer !== null) this.#neighbours.part(peer.host, now)

@@ -1,6 +1,6 @@
 /**
- * Lets readers tell a writer that they refuse its stamps. A pub's time may be wrong, and a pub of
- * 0.5.0 does not tell it.
+ * Lets readers tell a writer that they refuse its stamps. A pub's time may be wrong, and a pub
+ * need not tell it.
  */
 import type { Replica } from '../../protocol/replica/replica.js'
 import { anchorsIn, minuteOf, type Notes } from './anchor.js'

@@ -1,7 +1,7 @@
 /**
  * Carries timelines and unconfirmed writes through an export (timeline.ts).
  *
- * They are further fields of the lines, which older versions ignore:
+ * They are further fields of the lines:
  * - `starts`: the author's timeline, on its first line and when it has changed.
  * - `since`, beside `starts`: the author's changes above this seq are unconfirmed.
  * - `was`: the earlier contents of an unconfirmed cell, each as `[seq, expire, body]`.

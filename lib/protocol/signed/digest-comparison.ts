@@ -37,7 +37,7 @@ const waitMsMax = 3_600_000
 /** Pings come every `pingMs` at the latest. A round is due a little earlier, so it misses none. */
 const roundShare = 0.9
 
-/** With the horizon, follows an author's id to name its lasting digest. Older versions take that for an unknown author. */
+/** With the horizon, follows an author's id to name its lasting digest. A peer may take that for an unknown author. */
 const lastingMark = '~lasting'
 
 /** Horizons are multiples of this span, so that sessions share their digests. Part of the protocol. */

@@ -33,7 +33,7 @@ export function protectionFor(hello: object): ((frame: Frame) => Frame) | null {
 /** Returns the frame itself unless it has a fragile value, and else packs it. */
 function forAnyCodec(frame: Frame): Frame {
   if (!isFragile(frame, levelsMax)) return frame
-  // Hosts before 0.4.0 cannot unpack, and would ignore the frame. They read `b` as a bye instead.
+  // A peer that cannot unpack would ignore the frame. It reads `b` as a bye instead, and so fails loudly.
   const packed = { ...pack(frame), b: 'codec' }
   // JSON keeps every value, so a JSON codec still sends the ordinary frame.
   return Object.defineProperty(packed, 'toJSON', { value: () => frame })
