@@ -48,9 +48,9 @@ export class OverwrittenValues {
     this.#isScanDue = store.replica.log.size > 0
   }
 
-  /** Call for each stored change. */
+  /** Call for each stored change of a register. */
   take({ name }: Change): void {
-    if (name.kind === registers.kind) this.#review(name)
+    this.#review(name)
   }
 
   /** Call when a peer has connected, so that it is not sent the values whose markers are waiting. */
