@@ -8,6 +8,7 @@ import { serve } from '../deeds.js'
 import {
   measure,
   measureHashtagFirst,
+  measureNewHashtags,
   networkOf,
   people,
   screen,
@@ -78,7 +79,7 @@ function contentOf(item: Item, ids: readonly string[]): object {
 }
 
 const deeds = {
-  /** Also reads all that will be measured, so that its indexes are on disk. */
+  /** Also reads all that `measure` will, so that those indexes are on disk. */
   async fill(count: number): Promise<Thread[]> {
     peer().db.installFeedFormat(unsigned)
     const create = (message: Message) => promisify(peer().db.create)({ ...message, feedFormat: unsigned.name })
@@ -104,7 +105,9 @@ const deeds = {
 
   measure: (threads: Thread[]) => measure(client, threads),
 
-  measureHashtagFirst: () => measureHashtagFirst(client)
+  measureHashtagFirst: () => measureHashtagFirst(client),
+
+  measureNewHashtags: (run: number) => measureNewHashtags(client, run)
 }
 
 export type Deeds = typeof deeds

@@ -14,6 +14,7 @@ import { untilImaged } from '../images.js'
 import {
   measure,
   measureHashtagFirst,
+  measureNewHashtags,
   networkOf,
   people,
   screen,
@@ -135,6 +136,10 @@ const deeds = {
 
   async measureHashtagFirst(choice: SchemaChoice = 'none'): Promise<Record<string, number>> {
     return measureHashtagFirst(await clientOf(choice))
+  },
+
+  async measureNewHashtags(run: number, choice: SchemaChoice = 'none'): Promise<Record<string, number>> {
+    return measureNewHashtags(await clientOf(choice), run)
   },
 
   async listen(): Promise<Pub> {

@@ -27,6 +27,8 @@ const besideDb2 = [
   'the first hashtag, ms',
   'a further hashtag, ms',
   'a hashtag as the very first view, ms',
+  'the first new hashtag, ms',
+  'a further new hashtag, ms',
   'a start and both first views, ms',
   'heap, MB'
 ]
@@ -79,11 +81,18 @@ class Size {
   async measureNode(): Promise<Measured> {
     if (this.isSmall) await this.addVariants()
     await this.run('ours', (host) => host.do('image'))
+    const runs = new Map<string, number>()
     return this.interleaved([...this.threads.keys()], this.isSmall ? 5 : 1, async (system) => {
       const [threads, schema] = [this.threads.get(system) ?? [], schemas.get(system) ?? 'none']
       const figures = await this.run(system, (host) => host.do('measure', threads, schema))
       if (system === killed) return figures
-      return { ...figures, ...await this.run(system, (host) => host.do('measureHashtagFirst', schema)) }
+      const run = runs.get(system) ?? 0
+      runs.set(system, run + 1)
+      return {
+        ...figures,
+        ...await this.run(system, (host) => host.do('measureHashtagFirst', schema)),
+        ...await this.run(system, (host) => host.do('measureNewHashtags', run, schema))
+      }
     })
   }
 

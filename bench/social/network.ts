@@ -11,6 +11,9 @@ export const words = 'and some ordinary words that fill a post to about the leng
 /** The rows of a screen. */
 export const screen = 20
 
+/** `measure` reads so many threads, and the first so many hashtags. */
+const viewsEach = 5
+
 /** `target` is the number of an earlier person's post. Posts are counted from 0, without replies. */
 export type Item =
   | { type: 'post'; at: number; text: string; tag: string }
@@ -55,7 +58,7 @@ export function* networkOf(count: number): Generator<Person> {
   }
 }
 
-/** Returns the five longest threads. `ids` has the IDs of all posts. */
+/** Returns the longest threads. `ids` has the IDs of all posts. */
 export function threadsOf(count: number, ids: readonly string[]): Thread[] {
   const threads = ids.map((id) => ({ id, replies: 0 }))
   for (const { items } of networkOf(count)) {
@@ -63,7 +66,7 @@ export function threadsOf(count: number, ids: readonly string[]): Thread[] {
       if (item.type === 'reply') (threads[item.target] as Thread).replies += 1
     }
   }
-  return threads.sort((a, b) => b.replies - a.replies).slice(0, 5)
+  return threads.sort((a, b) => b.replies - a.replies).slice(0, viewsEach)
 }
 
 async function cpuOf(read: () => Promise<number>, rows: number): Promise<number> {
@@ -99,6 +102,17 @@ export async function measureHashtagFirst(client: Client): Promise<Record<string
   await cpuOf(() => client.start(), screen)
   await quiet()
   return { 'a hashtag as the very first view, ms': await cpuOf(() => client.hashtag(tagAt(0)), screen) }
+}
+
+/**
+ * Measures hashtags that no process has searched before, as the first views after a start. ssb-db2 builds
+ * an index for each hashtag, and keeps it on disk. So each `run` of a stored network gets other hashtags.
+ */
+export async function measureNewHashtags(client: Client, run: number): Promise<Record<string, number>> {
+  const indexes = [0, 1, 2].map((i) => viewsEach + 3 * run + i)
+  if (indexes.some((index) => index >= hashtags)) throw new Error(`the new hashtags suffice for only ${run} runs`)
+  await cpuOf(() => client.start(), screen)
+  return cpuOfEach('new hashtag', indexes.map((index) => () => cpuOf(() => client.hashtag(tagAt(index)), screen)))
 }
 
 /**
