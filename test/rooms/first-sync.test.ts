@@ -14,15 +14,26 @@ async function sceneOf(isDown: boolean, options?: HostOptions['options']): Promi
   const world = new World()
   const [edge, centre, line] = [await world.start('edge'), await world.start({ host: 'centre', options }), { isDown }]
   await centre.add(7, 'acme')
+  dial(world, edge, centre, line)
+  return { world, edge, centre, line }
+}
+
+function dial(world: World, from: Host, to: Host, line = { isDown: false }): void {
   const connect = async () => {
     if (line.isDown) throw new Error('the line is down')
     const [near, far] = wire(world.clock, () => 50)
-    replicate(centre.rooms, connectionOf(far), { allow: (name) => name !== 'local', onEnd: ignore })
+    replicate(to.rooms, connectionOf(far), { allow: (name) => name !== 'local', onEnd: ignore })
     return connectionOf(near)
   }
   const listen = () => Promise.reject(new Error('this transport only dials'))
-  edge.rooms.on('refused', ignore).connect('net://centre', { transports: { net: { connect, listen } } }).status.subscribe(ignore)
-  return { world, edge, centre, line }
+  from.rooms.on('refused', ignore).connect('net://peer', { transports: { net: { connect, listen } } }).status.subscribe(ignore)
+}
+
+/** Adds a host that dials only the edge, and takes the clients in its place. */
+async function outerSceneOf(scene: Scene): Promise<Scene> {
+  const outer = await scene.world.start('outer')
+  dial(scene.world, outer, scene.edge)
+  return { ...scene, edge: outer }
 }
 
 /** Connects a client that subscribes to the counter `n`. Returns a function that lists what it was told. */
@@ -113,6 +124,47 @@ for (
     t.deepEqual(told.map((one) => one()), [['sync'], ['sync'], ['partial', 0]])
   })
 }
+
+for (const isDown of [false, true]) {
+  test(`shows a client the data of its peer's peer first, when that one is ${isDown ? 'late' : 'up'}`, async (t) => {
+    const scene = await outerSceneOf(await sceneOf(isDown))
+    const told = [await visit(scene, 'acme'), await visit(scene, 'new')]
+    await scene.world.run(500)
+    scene.line.isDown = false
+    await scene.world.run(4 * second)
+    t.deepEqual(told.map((one) => one()), [['whole', 7], ['whole', 0]])
+  })
+}
+
+test("skips a peer's dead address once for all rooms, and says when the data has come", async (t) => {
+  const scene = await outerSceneOf(await sceneOf(true))
+  await scene.world.run(30 * second)
+  const told = [await visit(scene, 'acme'), await visit(scene, 'new')]
+  await scene.world.run(second)
+  t.deepEqual(told.map((one) => one()), [['partial', 0], ['partial', 0]])
+  scene.line.isDown = false
+  await scene.world.run(2 * minute)
+  t.deepEqual(told.map((one) => one().slice(-2)), [[7, 'whole'], [0, 'whole']])
+})
+
+test('takes no room that a new peer has written to for the data of the host that is out of reach', async (t) => {
+  const inner = await sceneOf(true)
+  const scene = await outerSceneOf(inner)
+  dial(scene.world, scene.edge, scene.centre, scene.line)
+  dial(scene.world, inner.edge, scene.edge)
+  await inner.edge.add(1, 'acme')
+  const told = await visit(scene, 'acme')
+  await scene.world.run(6 * second)
+  t.deepEqual(told(), ['sync'])
+})
+
+test('lets a client into a new room within seconds when two hosts dial each other', async (t) => {
+  const scene = await sceneOf(false)
+  dial(scene.world, scene.centre, scene.edge)
+  const told = await visit(scene, 'new')
+  await scene.world.run(2 * second)
+  t.deepEqual(told(), ['whole', 0])
+})
 
 test('leaves no new room behind when its clients have waited in vain', async (t) => {
   const scene = await sceneOf(true)

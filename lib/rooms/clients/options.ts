@@ -24,6 +24,8 @@ export interface Clients {
   /** The clients that are connected, or wait for their room. */
   readonly size: number
   accept(name: string, socket: AcceptedSocket, options: AcceptOptions): void
+  /** Fetches a room that was empty, and tells the peers meanwhile that it waits. They may have clients. */
+  relay(name: string): void
   /** How many of a room's holds belong to its clients. */
   holdsOf(name: string): number
   /** Disconnects the clients of a room, and releases it in this turn. */

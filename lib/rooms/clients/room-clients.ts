@@ -46,6 +46,11 @@ export class RoomClients implements Clients {
     else void this.#placeAfterRead(name, client, create, shared)
   }
 
+  relay(name: string): void {
+    const room = this.rooms.cache.find(name)
+    if (room?.store?.wasEmpty === true) this.#serverFor(room, false).relay(room.store)
+  }
+
   holdsOf(name: string): number {
     return this.#serverOf(name)?.isHolding === true ? 1 : 0
   }
@@ -96,9 +101,13 @@ export class RoomClients implements Clients {
     if (this.rooms.cache.find(name) === undefined) this.#pace.count(this.rooms.time.now())
     const room = this.rooms.cache.take(name)
     if (room === null) return this.#refuse(name, client, fullError('openMax or loadedBytesMax'))
-    const server = this.#servers.get(room) ?? new RoomServer(this.rooms, room, !isKnown, (counted) => this.#count(counted))
+    this.#serverFor(room, !isKnown).add(client)
+  }
+
+  #serverFor(room: Room, isNew: boolean): RoomServer {
+    const server = this.#servers.get(room) ?? new RoomServer(this.rooms, room, isNew, (counted) => this.#count(counted))
     this.#servers.set(room, server)
-    server.add(client)
+    return server
   }
 
   #refuse(name: string, client: Connection, error: GossipError): void {
