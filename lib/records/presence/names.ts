@@ -1,5 +1,5 @@
 /**
- * Defines the names of presence. Hosts of all versions must agree on them.
+ * Defines the names and times of presence. Hosts of all versions must agree on them.
  *
  * A *stay* is one host's visit at a place: a register that holds `who`, and expires unless it is rewritten.
  *
@@ -11,6 +11,12 @@
  */
 import type { RowNaming } from '../row-naming.js'
 import { transientSuffix } from '../port.js'
+
+/** How long a stay lasts after a heartbeat. It allows for one late heartbeat. */
+export const lifeMs = 180_000
+
+/** A later expiry does not show that a visitor is here: one of the clocks is wrong, and the stay may be old. */
+export const aheadMsMax = 600_000
 
 /** The beginning that the names of a host's stays share. */
 export function visitorAt(place: string, host: string, { ownStart }: RowNaming): string {

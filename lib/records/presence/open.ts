@@ -61,10 +61,12 @@ function checkPlace(store: BasicStore, place: string, naming: RowNaming): void {
 function watchPlaces(port: Port): Places {
   const places = { naming: namingOf(port, ''), rosters: new WeakValues<string, Roster>() }
   placesByPort.set(port, places)
-  port.watchRegisters((name) => {
+  const rosterOf = (name: string): Roster | undefined => {
     const place = placeOf(name, places.naming)
-    if (place !== null) places.rosters.get(place)?.take(name)
-  })
+    return place === null ? undefined : places.rosters.get(place)
+  }
+  port.watchRegisters((name) => rosterOf(name)?.take(name))
+  port.watchExpiringWrites((name, write, isStored) => rosterOf(name)?.hear(name, write, isStored))
   port.hidden.watch(() => places.rosters.values().forEach((roster) => roster.markStale()))
   return places
 }

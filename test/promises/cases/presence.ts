@@ -38,7 +38,34 @@ export const present: Case[] = [{
     }
   }
 }, {
-  name: 'shows presence again when a fast clock has expired it, and is corrected',
+  name: 'shows presence within seconds when a clock is minutes or hours off, and ends it after a leave or a crash',
+  async play(t, world) {
+    for (const aheadMs of [5 * minute, -5 * minute, 9 * hour, -9 * hour]) {
+      const { ann, bob } = await world.pair({ ann: { now: () => world.date() + aheadMs } })
+      const seen = [ann, bob].map((user) => {
+        const lists: string[] = []
+        user.store.on('clock', () => {})
+        onlineAt(user).subscribe(() => lists.push(seenBy(user).join()))
+        return lists
+      })
+      const step = async (action: () => unknown, ms: number, expected: string[][]): Promise<void> => {
+        await action()
+        await world.run(ms)
+        t.deepEqual(seen.map((lists) => [...new Set(lists.splice(0))]), expected, `${aheadMs} ms`)
+      }
+      let leave = (): void => {}
+      await step(() => leave = onlineAt(ann).here('Ann'), 15 * second, [['Ann'], ['Ann']])
+      await step(() => {}, 2.5 * minute, [[], []])
+      await step(leave, arrivalMs, [[''], ['']])
+      await step(() => leave = onlineAt(bob).here('Bob'), 5 * second, [['Bob'], ['Bob']])
+      await step(() => onlineAt(ann).here('Ann'), 15 * second, [['Ann,Bob'], ['Ann,Bob']])
+      await world.runOffline(3 * minute)
+      t.deepEqual(seen.map((lists) => lists.at(-1)), ['Ann', 'Bob'], `${aheadMs} ms, cut off`)
+      for (const { store } of [ann, bob]) void store.close().catch(() => {})
+    }
+  }
+}, {
+  name: 'shows presence again within two heartbeats when the clock of its reader jumps',
   async play(t, world) {
     let aheadMs = 0
     const { ann, bob } = await world.pair({ ann: { now: () => world.date() + aheadMs } })
@@ -46,14 +73,10 @@ export const present: Case[] = [{
     await world.run(arrivalMs)
     let seen = seenBy(ann)
     onlineAt(ann).subscribe(() => seen = seenBy(ann))
-    aheadMs = 10 * minute
-    await world.run(61 * second)
-    t.deepEqual(seen, [])
-    aheadMs = 0
-    await world.runOffline(61 * second)
-    await ann.reconnect()
-    await world.run(30 * second)
-    t.deepEqual(seen, ['Bob'])
+    for (aheadMs of [10 * minute, 0]) {
+      await world.run(2 * minute + arrivalMs)
+      t.deepEqual(seen, ['Bob'])
+    }
   }
 }, {
   name: 'ends the presence of a lost host within three minutes, and shows it again at its return',
