@@ -15,7 +15,7 @@ function say(count: number): (store: Store) => void {
   }
 }
 
-/** Makes a pub one of 0.5.0. */
+/** Makes a pub one that tells nothing of itself. */
 const withoutGauge = (): Tap => (message) => [{ ...message, gauge: undefined }]
 
 /** Starts a member that refuses stamps from the future, because its app sets `skewMsMax`. */
