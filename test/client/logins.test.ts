@@ -4,6 +4,7 @@
 import test from 'tape'
 import { slow } from '../support/slow.js'
 import { dialAsOld } from './old-hello.js'
+import type { Storage } from './storage.js'
 import { sceneOf } from './stories.js'
 import type { Page, World } from './world.js'
 
@@ -129,19 +130,61 @@ test("does not send a user's writes under the next login when they follow a reco
   t.deepEqual([made, page.told('refused')], [[], ['refused during ERR_RIGHT', 'refused after ERR_RIGHT']])
 })
 
-test('saves the user of a write in keep when the reconnect() before it has failed', async (t) => {
-  const { world, page, made } = await loginOf('ann', true)
+/** Lets the dial of a `reconnect()` fail, and writes during it and afterwards. */
+async function writeAfterFailedDial({ world, page }: Scene): Promise<void> {
+  page.isOffline = true
+  page.client.reconnect()
+  page.client.counter('during').increment()
+  await world.run(11_000)
+  page.client.register('after').write(1)
+  await world.run(100)
+}
+
+test("does not keep the next user's writes for the previous one when the dial after the login has failed", async (t) => {
+  const scene = await loginOf('ann', true)
+  const { world, page, made } = scene
+  page.isOffline = true
+  page.dispatch('offline')
+  page.client.register('after').write(0)
+  page.options.user = 'bob'
+  await writeAfterFailedDial(scene)
+  page.isOffline = false
+  await world.run(30_000)
+  t.deepEqual(
+    [page.told('refused'), page.told('unsure')],
+    [['refused during ERR_RIGHT', 'refused after ERR_RIGHT'], ['unsure after']]
+  )
+  await logIn(scene, 'ann')
+  t.deepEqual([made, world.servers[0]?.node.store.register('after').value], [['ann after'], 0])
+})
+
+for (const users of [['ann'], [undefined, 'ann'], ['bob', 'ann'], [undefined, 'bob', 'ann']]) {
+  const isSent = !users.includes('bob')
+  const names = users.map((user) => user ?? 'a guest').join(', ')
+  test(`${isSent ? 'sends' : 'refuses'} the kept writes after a failed reconnect() of ann when ${names} come next`, async (t) => {
+    const scene = await loginOf('ann', true)
+    const { world, page, made } = scene
+    await writeAfterFailedDial(scene)
+    page.crash()
+    let refusals = 0
+    for (const user of users) {
+      const next = world.page({ storage: page.options.storage as Storage, ...user !== undefined && { user } })
+      await world.run(1_000)
+      refusals += next.told('refused').length
+      await next.hide('gone')
+    }
+    t.deepEqual([made, refusals, page.options.storage?.records.size], isSent ? [['ann during', 'ann after'], 0, 0] : [[], 2, 0])
+  })
+}
+
+test("does not send a user's write under the next login when the dial of the reconnect() before it is cut short", async (t) => {
+  const scene = await loginOf('ann')
+  const { page, made } = scene
   page.isOffline = true
   page.client.reconnect()
   page.client.counter('order').increment()
-  await world.run(11_000)
-  page.crash()
-  for (const user of ['bob', 'ann']) {
-    const next = world.page({ ...page.options, user })
-    await world.run(1_000)
-    await next.hide('gone')
-  }
-  t.deepEqual(made, ['ann order'])
+  await logIn(scene, 'bob')
+  t.deepEqual([made, page.told('refused')], [[], ['refused order ERR_RIGHT']])
 })
 
 test('holds 10,000 writes for their users, and drops the oldest at one more', slow, async (t) => {

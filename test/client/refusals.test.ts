@@ -52,6 +52,17 @@ test('sends the last value that fits when many larger ones follow it', async (t)
   t.equal(value, 'second')
 })
 
+test('reports the replaced writes to a register as unsure too when the client closes', async (t) => {
+  const { world, page, page: { client } } = await sceneOf()
+  const values: unknown[] = []
+  client.on('unsure', (writes) => values.push(...writes.map((write) => write.kind === 'register' && write.value)))
+  setOffline(page, true)
+  for (const version of [1, 2]) client.register('note').write(version)
+  void client.close()
+  await world.run(2_000)
+  t.deepEqual(values, [1, 2])
+})
+
 test('sends no earlier write when the last one has expired on its way', async (t) => {
   const { world, server, page } = await sceneOf({ authorize: noMarkup })
   setOffline(page, true)

@@ -301,12 +301,6 @@ export class Tab {
     if (meant.length === 0 && !write.name.startsWith('online/') && !device.mayRepeatAnswers)
       stage.fail('event', `${this.name} emits ${state} for ${JSON.stringify(write)}, which is no open write: ${alike.join()}`)
     for (const entry of meant) entry.state = meant.length > 1 || entry.state === 'unsure' ? 'unsure' : state
-    if (state === 'unsure' && write.kind === 'register') {
-      // The writes that it has replaced share its fate.
-      const isReplaced = (one: Entry): boolean =>
-        one.state === 'open' && meant.some(({ id, tab }) => id > one.id && tab?.device === one.tab?.device)
-      for (const entry of stage.ledger.of(write.name).filter(isReplaced)) entry.state = 'unsure'
-    }
   }
 }
 
