@@ -19,6 +19,24 @@ export const editStories = {
     return [[counter.value, page.client.counter('x').value, page.client.status.value.pending], [2, 2, 0]]
   },
 
+  "removes a page's addition when the page reloads while its new server lacks that addition": async () => {
+    const world = new World()
+    const [a, b] = [world.server('a', mayEdit), world.server('b', { ...mayEdit, connect: [] })]
+    await world.run(500)
+    const page = world.page({ storage: world.storage() })
+    page.client.set('cart').add('tea')
+    await world.run(500)
+    page.options.route = () => b
+    page.client.reconnect()
+    await world.run(500)
+    await page.hide('gone', () => page.client.set('cart').delete('tea'))
+    const next = world.page(page.options)
+    await world.run(2_000)
+    void b.node.connect('sim://a')
+    await world.run(6_000)
+    return [[a.node.store.set('cart').size, next.client.status.value.pending, next.events], [0, 0, []]]
+  },
+
   'keeps the order of the writes to a name when a load balancer leads the page to another server': async () => {
     const world = new World()
     const [a, b] = [world.server('a', mayEdit), world.server('b', mayEdit)]

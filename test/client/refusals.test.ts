@@ -63,6 +63,22 @@ test('reports the replaced writes to a register as unsure too when the client cl
   t.deepEqual(values, [1, 2])
 })
 
+test('does not show an unanswered write in a list again when a later value is deleted', async (t) => {
+  const { world, server, page } = await sceneOf()
+  const [list, shown] = [page.client.list('notes/'), [] as string[]]
+  list.subscribe(() => shown.push(list.value.map(([, value]) => value).join()))
+  await world.run(100)
+  page.end.other.isHeld = true
+  page.client.register('notes/1').write('older')
+  await world.run(100)
+  server.node.store.register('notes/1').write('newer')
+  await world.run(500)
+  server.node.store.register('notes/1').clear()
+  await world.run(500)
+  page.client.register('notes/1').write('newest')
+  t.deepEqual(shown, ['older', 'newer', '', 'newest'])
+})
+
 test('sends no earlier write when the last one has expired on its way', async (t) => {
   const { world, server, page } = await sceneOf({ authorize: noMarkup })
   setOffline(page, true)

@@ -3,17 +3,19 @@
  */
 import test from 'tape'
 import { mayEdit } from './edit-stories.js'
+import { dialAsOld } from './old-hello.js'
+import { Storage } from './storage.js'
 import { World, type Page, type Server } from './world.js'
 
 type Scene = { world: World; a: Server; b: Server; page: Page; routes: Server[] }
 
 /** Starts two servers that are not linked, and a page at `a`. It dials the last of `routes`. */
-async function sceneOf(hasJournalAtB = true): Promise<Scene> {
+async function sceneOf({ hasJournalAtB = true, hasKeep = false } = {}): Promise<Scene> {
   const world = new World()
   const [a, b] = [world.server('a', mayEdit), world.server('b', { ...mayEdit, connect: [] }, hasJournalAtB)]
   await world.run(500)
   const routes = [a]
-  const page = world.page({ route: () => routes.at(-1) })
+  const page = world.page({ route: () => routes.at(-1), ...hasKeep && { storage: world.storage() } })
   await world.run(500)
   return { world, a, b, page, routes }
 }
@@ -48,11 +50,37 @@ test("holds only the removals until the new server has the page's additions", as
 })
 
 test('holds removals also at a new server that has no journal', async (t) => {
-  const scene = await sceneOf(false)
+  const scene = await sceneOf({ hasJournalAtB: false })
   await removeElsewhere(scene)
   void scene.b.node.connect('sim://a')
   await scene.world.run(8_000)
   t.deepEqual([scene.a.node.store.set('cart').size, scene.a.counter('x'), scene.page.events], [0, 0, []])
+})
+
+test('goes on holding removals in keep when the page has crashed', async (t) => {
+  const scene = await sceneOf({ hasKeep: true })
+  const { world, a, b, page } = scene
+  await removeElsewhere(scene)
+  await world.run(100)
+  page.crash()
+  const next = world.page(page.options)
+  await world.run(2_000)
+  void b.node.connect('sim://a')
+  await world.run(6_000)
+  t.deepEqual([a.node.store.set('cart').size, a.counter('x'), next.client.status.value.pending, next.events], [0, 0, 0, []])
+})
+
+test('holds removals for the additions at a server without a journal, unless that has no peers either', async (t) => {
+  for (const [connect, pending] of [[['sim://b'], 2], [[], 0]] as const) {
+    const scene = await sceneOf()
+    const { world, page } = scene
+    const c = world.server('c', { ...mayEdit, connect: [...connect] }, false)
+    await world.run(500)
+    await switchTo(scene, c)
+    await removeElsewhere({ ...scene, b: scene.a })
+    await world.run(500)
+    t.deepEqual([page.client.status.value.pending, page.events], [pending, []])
+  }
 })
 
 test('reports removals as unsure, and sends them, when the additions do not arrive within a minute', async (t) => {
@@ -121,4 +149,35 @@ test('goes on showing a lost increment when the page and others count at the new
   b.node.store.counter('x').increment(5)
   await world.run(500)
   t.deepEqual(shown, [1, 2, 7])
+})
+
+test('shows an increment once when it is resent to a server of 0.17.0 behind a register write in keep', async (t) => {
+  const world = new World()
+  const server = world.server('a')
+  const page = world.page({ route: () => dialAsOld(server), storage: new Storage(world.clock, () => 100) })
+  const shown = shownBy(page)
+  await world.run(1_000)
+  page.end.isHeld = true
+  page.client.register('note').write(1)
+  page.client.counter('x').increment()
+  await world.run(1_000)
+  page.client.reconnect()
+  await world.run(1_000)
+  t.deepEqual([shown, page.client.status.value.pending], [[1], 0])
+})
+
+test('reports an unanswered increment as unsure, and counts it once, when its server is restored', async (t) => {
+  const world = new World()
+  const [a, b] = [world.server('a'), world.server('b')]
+  const page = world.page()
+  await world.run(500)
+  const backup = a.shelf?.copy() ?? new Map<string, string>()
+  page.end.isHeld = true
+  page.client.counter('x').increment()
+  await world.run(500)
+  a.kill().shelf?.putBack(backup, true)
+  a.start({ restored: true })
+  page.client.reconnect()
+  await world.run(5_000)
+  t.deepEqual([a.counter('x'), b.counter('x'), page.told('unsure')], [1, 1, ['unsure x']])
 })

@@ -195,7 +195,10 @@ export class Fleet implements HubContext {
     const [[only], [hub]] = [alike.length === 1 ? alike : [], this.hubs]
     if (only?.hasArrived === false && isAllowed && this.isSingle && hub?.fullUntil === -Infinity)
       only.arrival = { process: hub.process, order: this.#arrivals += 1 }
-    for (const entry of alike) entry.hasArrived = true
+    for (const entry of alike) {
+      entry.hasArrived = true
+      entry.isFleeting ||= this.hubs.length === 1 && hub?.hasJournal === false
+    }
     if (alike.length > 0 && alike.every((entry) => (entry.user ?? user) !== user))
       this.stage.fail('login', `${alike.join()} of ${alike[0]?.user} arrives under the login of ${user}`)
   }

@@ -181,6 +181,7 @@ class History {
       judge(ledger, kind, name, values[0], {
         whyDue: ({ state }) => (state === 'unsure' ? null : 'was confirmed or kept'),
         mayBePending: () => false,
+        mayMissEmptying: () => false,
         mayShowTwice: () => false,
         mayShowRefused: () => false,
         fail: (rule, text) => stage.fail(rule, `the hub ${text}`)

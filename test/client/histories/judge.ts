@@ -14,6 +14,8 @@ export type Viewpoint = {
   mayShowRefused(entry: Entry): boolean
   /** Whether a write may be shown only because it is unanswered. */
   mayBePending(entry: Entry): boolean
+  /** Whether an unanswered write may be shown although its register was emptied later. */
+  mayMissEmptying(entry: Entry): boolean
   fail(rule: string, text: string): void
 }
 
@@ -46,8 +48,7 @@ class Verdict {
     const reasons = writer ? [writer] : shown.filter(({ state }) => state !== 'refused')
     const winner = this.#entries.filter((one) => reasons.every((reason) => ledger.wins(one, reason)) && this.#isDue(one))
       .filter(({ deed }) => deed.detail !== value).at(-1)
-    // A list does not say when a register was emptied, so a page cannot see that its unanswered write is older.
-    const mayBeEmptied = writer && this.viewpoint.mayBePending(writer) &&
+    const mayBeEmptied = writer && this.viewpoint.mayMissEmptying(writer) &&
       this.#entries.some((one) =>
         one.deed.action !== 'write' && (one.tab !== writer.tab || writer.state === 'unsure') && one.id > writer.id
       )
@@ -61,7 +62,7 @@ class Verdict {
     if (increments.reduce((sum, one) => sum + timesOf(one) * Number(one.deed.detail), 0) !== value) this.#fail('invented')
     for (const one of increments) {
       this.#checkAdditions([one], timesOf(one) > 0)
-      if (timesOf(one) > 1 && !one.mayRepeat && !this.viewpoint.mayShowTwice(one)) this.#fail('twice', one)
+      if (timesOf(one) > 1 && !this.viewpoint.mayShowTwice(one)) this.#fail('twice', one)
     }
     return increments.filter((one) => timesOf(one) > 0)
   }

@@ -34,13 +34,13 @@ export class Entry {
   arrival: { process: Process; order: number } | null = null
   /** Whether the process of `arrival` has confirmed the write. Its journal then has all that arrived earlier. */
   isConfirmedOnArrival = false
-  /** Whether its page has left the write to `keep`, so that any tab of the device may send it. */
-  isLeft = false
+  /** How many writes the history had when its page left the write to `keep`. */
+  leftAfter = Infinity
+  /** Whether a hub with neither a journal nor a peer may have confirmed the write. */
+  isFleeting = false
   /** Whether a hub may have lost the write with its data, and whether no other hub had it then. */
   wasForgotten = false
   mayBeLost = false
-  /** Whether a hub that was restored from a backup may apply the write again. */
-  mayRepeat = false
   /** Whether the author has dated the write by a wrong clock, and whether it has no date of a hub yet. */
   isMisdated = false
   isUndated = false
@@ -52,6 +52,11 @@ export class Entry {
 
   /** `tab` is null for a hub's own write. */
   constructor(readonly id: number, readonly at: number, readonly tab: Tab | null, readonly deed: Deed) {}
+
+  /** Whether its page has left the write to `keep`, so that any tab of the device may send it. */
+  get isLeft(): boolean {
+    return this.leftAfter < Infinity
+  }
 
   get isRemoval(): boolean {
     return this.deed.action === 'remove' || this.deed.action === 'delete'
@@ -100,14 +105,12 @@ export class Ledger {
     for (const entry of this.all.filter(({ at, confirmedAt }) => at <= endAt && confirmedAt >= backupAt)) {
       entry.wasForgotten = true
       entry.mayBeLost ||= !hasPeers || !entry.hasSpread
-      // Without a journal, a hub knows that it has lost its table of visits.
-      entry.mayRepeat ||= backupAt > -Infinity
     }
   }
 
   /** Whether the hub that applies `second` must have `first`, and will not apply `first` afterwards. */
   precedes(first: Entry, second: Entry): boolean {
-    if (first.mayBeLost || first.mayRepeat) return false
+    if (first.mayBeLost) return false
     if (second.isConfirmedOnArrival && !second.wasForgotten && first.arrival?.process === second.arrival?.process)
       return Number(first.arrival?.order) < Number(second.arrival?.order)
     if (first.id >= second.id) return false

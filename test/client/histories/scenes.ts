@@ -91,11 +91,13 @@ export class Author {
     return [...lost, ...undoing, ...this.chance.odds(0.5) ? [this.step('crashHub', 1_500, { spanMs: 300 })] : []]
   }
 
-  /** The page removes what it has added at another hub, from which its new hub is cut off. */
+  /** The page removes what it has added at another hub, from which its new hub is cut off. It may then reload. */
   #switch(): Step[] {
     const afterMs = this.chance.pick([0, 1_500])
     const additions = [this.step('partition', 0, { spanMs: 9_000 }), this.step('add'), this.step('increment')]
-    return [...additions, this.step('reconnect', afterMs), this.step('remove', afterMs), this.step('delete'), ...this.#burst(3)]
+    const [reconnect, remove] = [this.step('reconnect', afterMs), this.step('remove', afterMs)]
+    const reload: Step[] = remove.seed % 2 === 0 ? [{ ...remove, action: 'reload', afterMs: 10 }] : []
+    return [...additions, reconnect, remove, this.step('delete'), ...this.#burst(3), ...reload]
   }
 
   /** A page enters the cache with unanswered writes, and another page of its device starts meanwhile. */

@@ -138,7 +138,7 @@ export class Screen {
   }
 
   #viewpointOf(view: View, isCurrent: boolean): Viewpoint {
-    const { tab, stage: { now, fleet } } = this
+    const { tab, stage: { now, fleet, ledger } } = this
     const hasOneHub = fleet.isSingle || tab.hubs.size <= 1
     const newsUntil = !isCurrent || tab.link === null ? -Infinity : this.#isLive(view) ? now - newsMs : tab.link.openedAt
     const mayBePending = (entry: Entry): boolean => entry.tab?.device === tab.device && entry.state !== 'confirmed'
@@ -152,6 +152,10 @@ export class Screen {
         return hasOneHub && view.seen.has(entry) ? 'it has shown before' : null
       },
       mayBePending,
+      // A list has no row for an empty register. So it needs a later value to see that an unanswered write is outdated.
+      mayMissEmptying: (entry) =>
+        view.handle.name.endsWith('/') && mayBePending(entry) &&
+        (entry.isLeft || !ledger.of(entry.deed.name).some((one) => view.seen.has(one) && ledger.wins(one, entry))),
       // Until the first hub answers, nobody knows whether the second one's value includes the write.
       mayShowTwice: (entry) => !fleet.isSingle && mayBePending(entry),
       mayShowRefused: (entry) => entry.tab?.device === tab.device && tab.device.mayRepeatAnswers,

@@ -121,9 +121,9 @@ export class Tab {
 
   /** Whether the client promises that a hub has `first` when it applies `second`. */
   keepsOrder(first: Entry, second: Entry): boolean {
-    // The writes of a hub without a journal may be gone, so no page waits for them.
-    const canWait = [...this.hubs].every(({ hasJournal }) => hasJournal) || !second.isRemoval
-    return this.stage.fleet.isSingle || (canWait && !first.isLeft && !second.isLeft && second.state !== 'unsure')
+    // A page that is back from the cache does not hear which hub has confirmed its write to another tab.
+    const isParted = first.leftAfter < second.id
+    return this.stage.fleet.isSingle || (!first.isFleeting && !isParted && second.state !== 'unsure')
   }
 
   reconnect(): void {
@@ -252,7 +252,7 @@ export class Tab {
       const entry of ledger.all.filter(({ tab, state }) => tab?.device === device && state !== 'confirmed' && state !== 'refused')
     ) {
       const isOwn = entry.tab === this && !entry.isLeft
-      if (isOwn) entry.isLeft = true
+      if (isOwn) entry.leftAfter = ledger.all.length
       if ((isOwn && !isKept(entry)) || (entry.isLeft && device.hasFailedStorage)) entry.state = 'unsure'
     }
   }
