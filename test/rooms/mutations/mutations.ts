@@ -278,7 +278,10 @@ const ofSessions: Mutation[] = [
   {
     name: 'a room that a peer has brought is not forwarded',
     foundBy: 4,
-    patches: [replace('how streams learn of a new name', () => nothing)]
+    patches: [
+      replace('how streams learn of a new name', () => nothing),
+      replace('how a room is fetched for a peer', () => nothing)
+    ]
   },
   {
     name: 'opening a room begins no session',

@@ -67,6 +67,7 @@ export const replace = replacerOf({
   'how a frame is withdrawn': method(Outbox, (it) => it.withdraw),
   'how a pause grows': method(SyncTask, (it) => it.lengthenPause),
   'how a peer is woken': method(ServingEnd, (it) => it.tell),
+  'how a room is fetched for a peer': method(Rooms, (it) => it.relay),
   'how streams learn of a new name': method(Streams, (it) => it.listed),
   'how streams learn of an opened room': method(Streams, (it) => it.opened),
   'how a frame is received': method(Link, (it) => it.receive),
