@@ -9,7 +9,9 @@ import { ignore } from '../base/pull.js'
 import { AsyncQueue } from '../base/async-queue.js'
 import type { Core } from '../host/core/core.js'
 import type { Done, Entry, Journal, Source } from '../protocol/persistence/journal.js'
+import type { Identity } from '../protocol/signed/identity.js'
 import { RoomLog, type LogContext } from './room-log.js'
+import type { Call } from './rows/row.js'
 import { continueAuthor, spareAuthorOf } from './author-reuse.js'
 
 /** The pause after a compaction for size that has failed, or given way. Each further failure doubles it. */
@@ -35,6 +37,8 @@ export class RoomLogJournal implements Journal {
   #shrinkAt = -Infinity
   #shrinkFailures = 0
   #drops = 0
+  /** The calls of `follow` and `block` from before `fill`. */
+  readonly #earlyCalls: Call[] = []
 
   constructor(readonly name: string, private readonly context: LogContext) {}
 
@@ -59,6 +63,11 @@ export class RoomLogJournal implements Journal {
     this.#room?.log.packer.noteTurn(kind, text)
   }
 
+  noteCall(identity: Identity, isFollowed: boolean | null): void {
+    if (this.#room === null) this.#earlyCalls.push([identity, isFollowed])
+    else this.#room.log.noteCall(identity, isFollowed)
+  }
+
   scrub(done: Done): void {
     this.#queue((log) => log.scrub()).finally(() => this.#refill()).then(() => done(null), done)
   }
@@ -75,6 +84,7 @@ export class RoomLogJournal implements Journal {
   /** Reads the log into the core, which must be new. */
   fill(core: Core): Promise<void> {
     this.#room = { core, log: new RoomLog(this.name, core.replica, this.context) }
+    for (const call of this.#earlyCalls.splice(0)) this.noteCall(...call)
     return this.#queue(async (log) => {
       await log.read()
       await continueAuthor(core.replica, log, this.context.tables)

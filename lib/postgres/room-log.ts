@@ -10,14 +10,16 @@ import { parseJson } from '../base/parse-json.js'
 import type { Slicer, Work } from '../base/slices.js'
 import { hexOf } from '../host/core/random-ids.js'
 import type { Replica } from '../protocol/replica/replica.js'
+import type { Identity } from '../protocol/signed/identity.js'
 import type { ChangeFeed } from './change-feed.js'
+import { callsIn } from './rows/calls.js'
 import { carriedRuns } from './rows/compaction-carry-over.js'
 import { ObsoleteLines } from './rows/obsolete-lines.js'
 import { StoredState } from './rows/stored-state.js'
 import { modeIn } from './rows/owner.js'
 import { RowPacker } from './rows/packer.js'
 import { RowReplay } from './rows/replay.js'
-import type { Row } from './rows/row.js'
+import type { Call, Row } from './rows/row.js'
 import { logStart, type LogCursor, type LogPart, type Purpose, type RoomTables } from './sql/room-tables.js'
 
 /** What the logs of a server share. A log below `compactBytesMin` is not compacted for its size. */
@@ -47,6 +49,8 @@ export class RoomLog {
   /** Memory has all rows from before this time. Null if it has all that the feed knows of. */
   #behindSince: number | null
   #hasRead = false
+  /** The calls of `follow` and `block` that the log may lack. */
+  readonly #dueCalls = new Map<Identity, boolean | null>()
   /** The ids of this load's appends begin with it. */
   #idPrefix = newIdPrefix()
   #appends = 0
@@ -97,6 +101,11 @@ export class RoomLog {
     for (const { id } of stored.authors()) if (!signing.wants(id)) stored.unfollowed.add(id)
   }
 
+  /** Makes the next append hold a call. */
+  noteCall(...[identity, isFollowed]: Call): void {
+    this.#dueCalls.set(identity, isFollowed)
+  }
+
   /** Reads what is due. */
   async read(): Promise<void> {
     if (this.isBehind) await this.#read()
@@ -108,11 +117,14 @@ export class RoomLog {
     if (this.isLongAgo(this.context.feed.polledAt)) this.expect('rest')
     for (let tries = 0; tries < triesMax; tries += 1) {
       await this.read()
-      const bodies = await this.#pack(this.packer.missing(this.stored))
+      const calls = [...this.#dueCalls]
+      const bodies = await this.#pack(this.packer.missing(this.stored, calls))
       this.needsRefill = false
       if (bodies.length === 0) return tries > 0
       const isInLog = await this.send(bodies, 'add')
-      if (isInLog && !this.needsRefill) return true
+      if (!isInLog || this.needsRefill) continue
+      for (const [identity, call] of calls) if (this.#dueCalls.get(identity) === call) this.#dueCalls.delete(identity)
+      return true
     }
     throw this.#contention()
   }
@@ -170,7 +182,7 @@ export class RoomLog {
     const carried = carriedRuns(rows, unfollowed, this.replica.clock())
     this.stored = new StoredState()
     for (const { author } of carried) if (unfollowed.has(author)) this.stored.unfollowed.add(author)
-    return this.#pack(this.packer.all(this.stored, carried))
+    return this.#pack(this.packer.all(this.stored, carried, [...callsIn(rows)]))
   }
 
   #pack(work: Work<string[]>): Promise<string[]> {
@@ -260,8 +272,16 @@ export class RoomLog {
       rows.push(row)
       yield 5 + body.length / 100
     }
+    if (!this.#hasRead) this.#restoreCalls(rows)
     yield* new RowReplay(this.replica, this.stored).run(rows)
     return rows
+  }
+
+  /** Only a load applies the log's calls. Later, another server may end a call because its own list has taken it over. */
+  #restoreCalls(rows: readonly Row[]): void {
+    const { signing, limits, writer } = this.replica
+    signing?.journal.calls.restore(callsIn(rows, this.#dueCalls), limits.followsMax)
+    signing?.journal.calls.store(writer)
   }
 
   #parse(body: string): Row {

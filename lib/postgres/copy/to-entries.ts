@@ -7,12 +7,24 @@ import { offlineReplica } from '../../journal/renew/offline-replicas.js'
 import { lastOf, readTimeline, type TimelineJson } from '../../protocol/lives/timeline.js'
 import { SeqSet } from '../../protocol/log/seq-set.js'
 import { buildRaw, type RawCell } from '../../protocol/persistence/raw-entries.js'
+import { callsMark, graphMark } from '../../protocol/signed/seal-journal.js'
+import { callsIn } from '../rows/calls.js'
 import { LineExpiries } from '../rows/expiries.js'
 import { fieldsOf, type Claim, type Row } from '../rows/row.js'
 
 /** Returns a journal of `owner` that begins a new life. */
 export function entriesOf(rows: readonly Row[], owner: string, life: string): Map<string, string> {
-  return buildRaw({ owner, life, cells: cellsOf(rows), timelines: latestTimelines(rows), vector: vectorOf(rows) })
+  const calls = callsIn(rows)
+  const marked = calls.size === 0 ? owner : owner.replace(graphMark, '') + callsMark
+  const entries = buildRaw({
+    owner: marked,
+    life,
+    cells: cellsOf(rows),
+    timelines: latestTimelines(rows),
+    vector: vectorOf(rows)
+  })
+  for (const [identity, isFollowed] of calls) entries.set(`f${identity}`, String(isFollowed))
+  return entries
 }
 
 /** Returns the last line of each cell whose name is not over. */

@@ -4,15 +4,18 @@
 import { limits } from '../../base/limits.js'
 import { latest, type Expire } from '../../protocol/log/expire-time.js'
 import { readRaw, type RawCell } from '../../protocol/persistence/raw-entries.js'
-import { ownerOf as identityOf } from '../../protocol/signed/identity.js'
+import { ownerOf as identityOf, type Identity } from '../../protocol/signed/identity.js'
 import { expiresByName } from '../../protocol/signed/content-rules.js'
 import { withoutCalls } from '../rows/owner.js'
-import { keyOf, lineText, RowBuilder, type RunHead } from '../rows/row.js'
+import { keyOf, lineText, RowBuilder, type Call, type RunHead } from '../rows/row.js'
 
 /** Returns the JSON of the rows; none for an empty room. */
 export function rowsOf(entries: ReadonlyMap<string, string>, at: number): string[] {
   const journal = readRaw(entries)
-  if (journal === null || journal.cells.length === 0) return []
+  const calls = [...entries].filter(([key]) => key[0] === 'f').map((
+    [key, value]
+  ): Call => [key.slice(1) as Identity, value === 'true'])
+  if (journal === null || journal.cells.length + calls.length === 0) return []
   const { owner, cells, timelines, vector } = journal
   const ends = endsOf(identityOf(owner) === null ? cells : cells.filter(({ kind }) => expiresByName(kind)))
   const hasExpiries = ends.size > 0 || cells.some(({ expire }) => expire !== null)
@@ -23,7 +26,7 @@ export function rowsOf(entries: ReadonlyMap<string, string>, at: number): string
     const known = ends.get(keyOf(kind, text)) ?? null
     rows.add(seal ?? `${author} ${kind}`, headOf, lineText(seq, text, part, JSON.stringify(body), expire, known, place))
   }
-  return rows.end(vector, [])
+  return rows.end(vector, [], calls)
 }
 
 /** Returns the expiries of these cells' names, by `keyOf`. */

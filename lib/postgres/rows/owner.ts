@@ -12,7 +12,7 @@ export function ownerOf(replica: Replica): string {
   return withoutCalls(readLife(lifeOf(replica)).owner as string)
 }
 
-/** Rows keep no calls of `follow` and `block`, so their owner must not say that there are some. */
+/** Servers agree in their mode whether or not they have calls of `follow` and `block`. */
 export function withoutCalls(owner: string): string {
   return owner.replace(callsMark, '')
 }

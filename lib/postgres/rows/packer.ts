@@ -9,7 +9,17 @@ import type { Change } from '../../protocol/log/change.js'
 import type { Replica } from '../../protocol/replica/replica.js'
 import type { StoredState } from './stored-state.js'
 import { ownerOf } from './owner.js'
-import { keyOf, lineText, RowBuilder, type Claim, type Extension, type RowHead, type Run, type RunHead } from './row.js'
+import {
+  keyOf,
+  lineText,
+  RowBuilder,
+  type Call,
+  type Claim,
+  type Extension,
+  type RowHead,
+  type Run,
+  type RunHead
+} from './row.js'
 
 export class RowPacker {
   /** Whether this server has emitted an event in the room. */
@@ -37,15 +47,15 @@ export class RowPacker {
     return this.#hasExpiries
   }
 
-  /** Returns rows with all that the stored state lacks, and enters that there. They may be none. */
-  *missing(stored: StoredState): Work<string[]> {
+  /** Returns rows with these calls and all that the stored state lacks, and enters that there. They may be none. */
+  *missing(stored: StoredState, calls: Call[]): Work<string[]> {
     const rows = new RowBuilder(() => this.#head())
     const [claims, extensions] = yield* this.#addChanges(rows, stored)
-    return rows.isEmpty && claims.length + extensions.length === 0 ? [] : rows.end(claims, extensions)
+    return rows.isEmpty && claims.length + extensions.length + calls.length === 0 ? [] : rows.end(claims, extensions, calls)
   }
 
-  /** Returns the rows of a compaction: the `carried` runs, and all of memory. `stored` must be new. */
-  *all(stored: StoredState, carried: readonly Run[]): Work<string[]> {
+  /** Returns the rows of a compaction: the `carried` runs, the calls, and all of memory. `stored` must be new. */
+  *all(stored: StoredState, carried: readonly Run[], calls: Call[]): Work<string[]> {
     const rows = new RowBuilder(() => ({ ...this.#head(), isCompaction: true }))
     const copied = new Set<string>()
     for (const run of carried) {
@@ -58,7 +68,7 @@ export class RowPacker {
       })
     }
     const [claims, extensions] = yield* this.#addChanges(rows, stored)
-    return rows.end(claims, extensions)
+    return rows.end(claims, extensions, calls)
   }
 
   #head(): RowHead {

@@ -7,6 +7,7 @@
 import type { TimelineJson } from '../../protocol/lives/timeline.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
 import type { Seq } from '../../protocol/log/seq-set.js'
+import type { Identity } from '../../protocol/signed/identity.js'
 import type { SealField } from '../../protocol/wire/message.js'
 
 /** A change. `known` is its name's expiry at the writing server, and `place` its position in the seal. */
@@ -32,6 +33,9 @@ export type Claim = [author: string, have: Seq, ranges: [Seq, Seq][]]
 /** An expiry that has moved without a change of its name. */
 export type Extension = [kind: string, text: string, end: number]
 
+/** A call of `follow` or `block`. Null ends the earlier one. */
+export type Call = [identity: Identity, isFollowed: boolean | null]
+
 export type RowHead = {
   /** The writing server's clock. */
   at: number
@@ -42,7 +46,7 @@ export type RowHead = {
   isCompaction?: true | undefined
 }
 
-export type Row = RowHead & { runs: Run[]; claims?: Claim[]; extensions?: Extension[] }
+export type Row = RowHead & { runs: Run[]; claims?: Claim[]; extensions?: Extension[]; calls?: Call[] }
 
 /** A row ends at about this size, so that parsing it does not block the event loop. */
 const rowCharsMax = 128_000
@@ -92,8 +96,8 @@ export class RowBuilder {
   }
 
   /** Returns the JSON of all rows: at least one. */
-  end(claims: Claim[], extensions: Extension[]): string[] {
-    this.#endRow(extensions.length > 0 ? { claims, extensions } : { claims })
+  end(claims: Claim[], extensions: Extension[], calls: Call[]): string[] {
+    this.#endRow({ claims, ...extensions.length > 0 && { extensions }, ...calls.length > 0 && { calls } })
     return this.#rows
   }
 

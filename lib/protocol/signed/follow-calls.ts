@@ -80,7 +80,10 @@ export class FollowCalls {
   /** Schedules the entries that are out of date, and the owner's entry, which says whether there are any. */
   store(writer: JournalWriter | null): void {
     if (this.#unstored.size > 0) writer?.keepOwner()
-    for (const identity of this.#unstored) writer?.note(`f${identity}`, () => this.#kept.get(identity)?.toString() ?? null)
+    for (const identity of this.#unstored) {
+      writer?.note(`f${identity}`, () => this.#kept.get(identity)?.toString() ?? null)
+      writer?.journal.noteCall?.(identity, this.#kept.get(identity) ?? null)
+    }
     this.#unstored.clear()
   }
 

@@ -58,8 +58,8 @@ function* workOf(result: boolean): Work<boolean> {
 }
 
 const carryNothing = replace('what a compaction holds', (real) =>
-  function(stored) {
-    return real.call(this, stored, [])
+  function(stored, _, calls) {
+    return real.call(this, stored, [], calls)
   })
 
 export const mutations: Record<string, [Patch, foundBy: keyof typeof stories]> = {

@@ -38,7 +38,34 @@ export const rollouts = {
     const { store, follows } = await openFollowing(fleet, [ann])
     follows.block(ann)
     await store.compact()
-    assert.deepEqual([store.set('s').size, await fleet.newcomer(await fleet.server(), 'signed')], [0, 'x'])
+    const other = await openFollowing(fleet, [ann])
+    assert.deepEqual([store.set('s').size, other.store.set('s').size], [0, 0])
+    other.follows.follow(ann)
+    await other.store.settled({ disk: true })
+    assert.equal(await fleet.newcomer(await fleet.server(), 'signed'), 'x')
+  },
+
+  async 'keeps a follow through compactions and restarts, until a list takes it over'(fleet) {
+    await storeAnnsWrite(fleet)
+    const { store, follows } = await openFollowing(fleet, [])
+    follows.follow(ann)
+    await store.settled({ disk: true })
+    for (const [list, size] of [[[], 1], [[], 1], [[ann], 1], [[], 0]] as const) {
+      const next = (await openFollowing(fleet, [...list])).store
+      assert.equal(next.set('s').size, size)
+      await next.compact()
+      await next.settled({ disk: true })
+    }
+  },
+
+  async 'ends a block at a server that has loaded the room before that block'(fleet) {
+    await storeAnnsWrite(fleet)
+    const [first, second] = [await openFollowing(fleet, [ann]), await openFollowing(fleet, [ann])]
+    for (const [{ store, follows }, call] of [[first, 'block'], [second, 'follow']] as const) {
+      follows[call](ann)
+      await store.settled({ disk: true })
+    }
+    assert.equal((await openFollowing(fleet, [ann])).store.set('s').size, 1)
   },
 
   async 'reads the stored lines of an identity when it begins to follow it'(fleet) {

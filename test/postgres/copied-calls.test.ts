@@ -1,0 +1,48 @@
+/**
+ * Tests that copies into and out of PostgreSQL keep the calls of `follow` and `block`.
+ */
+import test from 'tape'
+import { copyFromPostgres, copyToPostgres, roomsInPostgres, type PostgresStorage } from '../../lib/entries/postgres.js'
+import { createRooms } from '../../lib/entries/rooms.js'
+import { signed, type Signed } from '../../lib/entries/signed.js'
+import { link } from '../../index.js'
+import { person } from '../signed/hosts.js'
+import { scratchFolder } from '../support/scratch.js'
+import { slow } from '../support/slow.js'
+import { pglite } from './pglite.js'
+
+const [ann, bob] = [person('ann'), person('bob')]
+
+/** Starts a pub that lists Bob. Returns whose writes it then takes. */
+async function takenBy(journal: string | PostgresStorage, call = (_: Signed): void => {}): Promise<boolean[]> {
+  const me = await signed({ keys: person('pub').keys, device: 'one', follow: [bob.id] })
+  const pub = await createRooms({ host: 'pub', journal, options: () => ({ signed: me }) })
+  const store = await pub.open('r')
+  call(me)
+  const taken: boolean[] = []
+  for (const { keys } of [ann, bob]) {
+    const options = async () => ({ signed: await signed({ keys, follow: [] }) })
+    const user = await createRooms({ host: 'user', journal: scratchFolder(), options })
+    const own = (await user.open('r')).on('obstacle', () => {})
+    const synced = new Promise((resolve) => own.once('sync', resolve))
+    const cut = link(own, store)
+    await synced
+    taken.push(own.peers()[0]?.obstacle !== 'unfollowed')
+    cut()
+    await user.close()
+  }
+  await pub.close()
+  return taken
+}
+
+test('keeps a follow and a block when a room is copied into PostgreSQL, and out again', slow, async (t) => {
+  const [folder, back, storage] = [scratchFolder(), scratchFolder(), roomsInPostgres(pglite, { schema: 'copied_calls' })]
+  await takenBy(folder, (me) => {
+    me.follow(ann.id)
+    me.block(bob.id)
+  })
+  await copyToPostgres(folder, storage)
+  t.deepEqual(await takenBy(storage), [true, false])
+  await copyFromPostgres(storage, back)
+  t.deepEqual(await takenBy(back), [true, false])
+})
