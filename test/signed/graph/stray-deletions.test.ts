@@ -79,6 +79,23 @@ test('sends many deletions in several frames, each once in a session, and then f
   t.end()
 })
 
+test('tells a stray that its clock is days ahead, and applies its deletion once that is corrected', (t) => {
+  const { world, pub, eves, posts } = strayAtPub()
+  let aheadMs = 48 * 3_600_000
+  eves.restart({ follow: [], now: () => world.clock.date() + aheadMs })
+  const codes: string[] = []
+  eves.store.on('refused', ({ code }) => codes.push(code))
+  pub.store.on('refused', () => {}).on('clock', () => {})
+  posts().delete(posts().value[0]?.id ?? '')
+  world.link(pub, eves)
+  world.clock.run(10_000)
+  t.deepEqual([codes, pub.held().length], [['skew'], 2])
+  aheadMs = 0
+  world.clock.run(60_000)
+  t.deepEqual([pub.held().length, pub.store.coherent, eves.store.peers()[0]?.refusedByPeer], [1, true, {}])
+  t.end()
+})
+
 test('sends no deletion to a host that has pruned or blocked the identity', (t) => {
   for (const call of ['prune', 'block'] as const) {
     const { world, pub, eves, posts } = strayAtPub()
