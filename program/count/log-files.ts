@@ -12,7 +12,7 @@ import { FileReader } from './file-reader.js'
 import { statsOrNull } from './file-identity.js'
 import type { LogPath } from './input.js'
 import { matchFiles, type CountedFile, type MatchResult } from './match-files.js'
-import { filePositionsOf, type FilePosition, type Position } from './position.js'
+import { endOf, filePositionsOf, type FilePosition, type Position } from './position.js'
 import { olderFilesKey, openLogFiles, type OpenedFiles } from './rotation.js'
 
 /** How long a deleted file stays open after its last line. */
@@ -59,15 +59,18 @@ export class LogFiles {
     const files = this.files.toReversed()
     const [newest, ...older] = files.slice(0, markedFilesMax).map(positionOf)
     if (newest === undefined) return null
-    // Files that do not fit into the position must not be taken as missed later.
-    const since = Math.max(this.sinceMs ?? 0, ...files.slice(markedFilesMax).map(({ reader }) => reader?.file.stats.mtimeMs ?? 0))
+    // Counted files that do not fit into the position must not be taken as missed later.
+    const unlisted = files.slice(markedFilesMax).filter((one) => endOf(positionOf(one)) > 0)
+    const since = Math.max(this.sinceMs ?? 0, ...unlisted.map(({ reader }) => reader?.file.stats.mtimeMs ?? 0))
+    const unlistedBytes = unlisted.reduce((sum, one) => sum + endOf(positionOf(one)), 0)
     return {
       ...newest,
       turn: this.turn,
       since,
       machine: hostname(),
       ...(this.input.isLink && this.target !== null ? { path: this.target } : {}),
-      ...(older.length > 0 ? { older } : {})
+      ...(older.length > 0 ? { older } : {}),
+      ...(unlistedBytes > 0 ? { unlistedBytes } : {})
     }
   }
 

@@ -50,6 +50,8 @@ export type Position = FilePosition & {
   continues?: string
   /** The older files, newest first. */
   older?: FilePosition[]
+  /** The counted bytes of files that do not fit into `older`. The host takes a batch only if the position moves. */
+  unlistedBytes?: number
 }
 
 export type FilePositions = [newest: FilePosition, ...older: FilePosition[]]
@@ -58,7 +60,8 @@ const firstStepBytes = 16
 const stepDigits = 8
 
 export function filePositionsOf(position: Position): FilePositions {
-  const { turn: _turn, since: _since, path: _path, machine: _machine, continues: _continues, older = [], ...newest } = position
+  const { turn: _turn, since: _since, path: _path, machine: _machine, continues: _continues, ...files } = position
+  const { unlistedBytes: _unlistedBytes, older = [], ...newest } = files
   return [newest, ...older]
 }
 

@@ -255,6 +255,7 @@ test('counts every line when the log was rotated more often than a position has 
     writeFileSync(log, lines(1))
   }
   t.equal(await count(), `${rotations} lines`)
+  t.equal(await says(t, ['counter', 'get', 'm', '--host', 'counting']), `${rotations + 1}`)
   renameSync(log, `${log}.0`)
   writeFileSync(log, lines(1))
   t.equal(await count(), '1 lines')
