@@ -183,6 +183,9 @@ test('applies a batch once, together with its position', async (t) => {
   t.equal((await batch(null, { at: 10 })).status, 200)
   t.equal((await batch(null, { at: 10 })).status, 200, 'again, as after a lost answer')
   t.equal((await batch({ at: 5 }, { at: 20 })).status, 409, 'from another position')
+  t.equal((await batch({ at: 10 }, { at: 10 })).status, 400, 'without a move, it would pass for a repeat')
+  const idle = { counts: [], position: { name: 'p', before: { at: 10 }, after: { at: 10 } } }
+  t.equal((await post(port, '/batch', idle)).status, 200, 'without counts, it need not move')
   t.deepEqual(await Promise.all(['/counters/a', '/counters/b', '/registers/p'].map((path) => valueAt(port, path))), [2, 1, {
     at: 10
   }])

@@ -26,6 +26,11 @@ async function answer(store: Store, request: Request): Promise<{ json: unknown }
   const counts = countsOf(given.get('counts'))
   const position = positionOf(given.get('position'))
   for (const name of [...counts.keys(), position?.name]) checkName(request, name)
+  if (position !== null && counts.size > 0 && same(position.before, position.after))
+    throw new Refusal(
+      400,
+      'the position must move, or the batch looks like a repeat: make after differ from before; nothing was counted.'
+    )
   const register = position === null ? null : store.register(position.name)
   if (register !== null && position !== null) {
     // At a signed host, anybody may write a shared register.
