@@ -10,6 +10,9 @@ import type { Position } from './position.js'
 /** Half of a request. The other half is reserved for the position. */
 const batchBytesMax = requestBytesMax / 2
 
+/** A batch without a position counts twice if it is repeated. So it waits this much longer for a host that stalls. */
+const stallMs = 600_000
+
 export class CountBatch {
   /** The number of lines in this batch and in all that were sent. */
   lines = 0
@@ -34,7 +37,7 @@ export class CountBatch {
     const counts = [...this.counts].filter(([, by]) => by !== 0)
     const isSent = counts.length > 0 || position?.before === null
     if (isSent) {
-      await this.client.post('/batch', { counts, position }).catch((error: unknown) => {
+      await this.client.post('/batch', { counts, position }, position === null ? stallMs : 0).catch((error: unknown) => {
         // "written": the host has the batch, and adds it to its journal as soon as it can.
         if (codeOf(error) !== 'written') throw error
       })

@@ -64,7 +64,12 @@ export class CountingRun {
     this.signal.addEventListener('abort', () => input.destroy(), { once: true })
     const parser = parserOf(plan)
     const onWait = (): void => this.noteWait('it takes no counts')
-    const send = (): Promise<boolean> => this.retry(() => this.batch.send(null), this.isTemporary, onWait)
+    const shouldRetry = (error: unknown): boolean => {
+      if (codeOf(error) === 'unanswered')
+        plan.notes.once('unanswered', 'the host did not answer, so the last lines are sent again, and may count twice.')
+      return this.isTemporary(error)
+    }
+    const send = (): Promise<boolean> => this.retry(() => this.batch.send(null), shouldRetry, onWait)
     try {
       for await (const chunk of lineTextOf(input)) await this.add(parser.take(chunk), send)
     } catch (error) {

@@ -19,6 +19,7 @@ type Topic =
   | 'quotes'
   | 'returns'
   | 'title'
+  | 'unanswered'
   | 'unfinished'
   | 'width'
 

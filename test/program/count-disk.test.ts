@@ -91,3 +91,30 @@ test('waits with a pipe when a counter has just expired', async (t) => {
   t.equal(host.lines, 2)
   t.equal(notes.at(-1), 'refused with ERR_EXPIRED. Waiting until then.')
 })
+
+/** A host that applies each batch, but answers the first one only after `stallMs`. */
+function stalledHost(stallMs: number): Host & { lines: number } {
+  return {
+    lines: 0,
+    get: async () => ({}),
+    async post(_, body, waitMs = 0) {
+      const isFirst = this.lines === 0
+      for (const [, by] of (body as Batch).counts) this.lines += by
+      if (isFirst && stallMs > 30_000 + waitMs) throw new Failure('the host did not answer', 1, 'unanswered')
+      return {}
+    }
+  }
+}
+
+test('counts each line of a pipe once when the disk stalls for five minutes', async (t) => {
+  const [host, notes] = [stalledHost(300_000), [] as string[]]
+  await countingInto(host, false, notes).stream(Readable.from([Buffer.from('a\nb\n')]))
+  t.deepEqual([host.lines, notes], [2, []])
+})
+
+test('says that lines of a pipe may count twice when it repeats a batch that got no answer', async (t) => {
+  const [host, notes] = [stalledHost(Infinity), [] as string[]]
+  await countingInto(host, false, notes).stream(Readable.from([Buffer.from('a\nb\n')]))
+  t.equal(host.lines, 4)
+  t.match(notes.join(), /may count twice/)
+})
