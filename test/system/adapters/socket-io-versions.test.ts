@@ -1,5 +1,5 @@
 /**
- * Tests the adapter with other versions of Socket.IO, and beside the adapter of 0.3.0.
+ * Tests the adapter with other versions of Socket.IO, and beside the adapter of 0.17.0.
  */
 import test from 'tape'
 import type * as Entry from '../../../lib/entries/socket.io.js'
@@ -21,10 +21,10 @@ test('names the version that it needs when Socket.IO is older', { skip }, async 
   t.match(await node(program), /ERR_OPTION.*Socket\.IO 4\.5 or later/)
 })
 
-const release = skip ? null : openRelease('0.3.0')
+const release = skip ? null : openRelease('0.17.0')
 
 for (const isOldFirst of [true, false]) {
-  const title = `works beside a server of 0.3.0 that started ${isOldFirst ? 'earlier' : 'later'}`
+  const title = `works beside a server of 0.17.0 that started ${isOldFirst ? 'earlier' : 'later'}`
   test(title, { skip: skip || lack(release?.why ?? null) }, async (t) => {
     const project = release?.project
     if (!project) return t.fail('no release')
@@ -47,12 +47,11 @@ for (const isOldFirst of [true, false]) {
       app.client.on('who', (ack: (host: string) => void) => ack(app.node.host))
       app.io.on('who', (ack: (host: string) => void) => ack(app.node.host))
     }
-    // Beyond the timeout and the next check of 0.3.0, only heartbeats keep a server counted.
+    // Beyond the timeout, only heartbeats keep a server counted.
     if (isOldFirst) await wait(2_600)
     for (const [app, other] of [[old, today], [today, old]] as const) {
       for (const name of ['/', '/early', '/late']) await counted(app.server.of(name), 2)
       app.io.socketsJoin(app.node.host)
-      await wait(0) // The adapter of 0.3.0 joins its own sockets in a later turn.
       t.equal((await app.io.to(app.node.host).fetchSockets()).length, 2)
       t.deepEqual(await app.io.timeout(ackMs).emitWithAck('who').then((hosts) => new Set(hosts)), new Set(['old', 'new']))
       t.deepEqual(await app.io.serverSideEmitWithAck('who'), [other.node.host])

@@ -80,8 +80,8 @@ export class Fleet {
     await until('the proxy listens', () => this.get('proxy', '/'))
   }
 
-  async start(name: Server, args = [String(this.ports[name])]): Promise<void> {
-    const child = this.#node('server.js', ...args)
+  async start(name: Server): Promise<void> {
+    const child = this.#node('server.js', String(this.ports[name]))
     this.#processes.set(name, child)
     child.stderr.on('data', (text: Buffer) => void (this.complaints += `${name}: ${String(text)}`))
     await Promise.race([once(child.stdout, 'data'), once(child, 'close')])
@@ -98,12 +98,6 @@ export class Fleet {
   async run(...args: string[]): Promise<string> {
     const child = this.#node(...args)
     return (await Promise.all([child.stdout.toArray(), child.stderr.toArray()])).flat().join('').trim()
-  }
-
-  /** Changes the proxy's list of servers, and reloads it. */
-  route(listed: Server[]): void {
-    this.#configure(listed)
-    this.signal('proxy', 'SIGUSR2')
   }
 
   signal(name: Server | 'proxy', signal: NodeJS.Signals): void {

@@ -8,6 +8,7 @@ import pg from 'pg'
 import test, { type Test } from 'tape'
 import { createPub } from '../../../lib/entries/pub.js'
 import { roomsInPostgres } from '../../../lib/entries/postgres.js'
+import { openGroup } from '../../../lib/entries/private.js'
 import { createRooms } from '../../../lib/entries/rooms.js'
 import { AdmissionTable } from '../../../lib/postgres/sql/admission-table.js'
 import type { RoomsAnswer } from '../../../program/groups/response-types.js'
@@ -17,18 +18,17 @@ import { filesOf, memberOf, newGroup, pubOf, requestsTo } from '../../program/gr
 import { env, hosted, program, run, says } from '../../support/built.js'
 import { Authority, skip as noOpenssl } from '../../support/certificates.js'
 import { eventually } from '../../support/deadline.js'
-import { lack } from '../../support/lack.js'
 import { Program } from '../../support/program.js'
-import { openRelease } from '../../support/released.js'
 import { ask, read } from '../../support/requests.js'
 import { scratchFolder } from '../../support/scratch.js'
+import { dumpsOf, restoreFolder } from '../dumps/dumps.js'
+import type { PubFolder } from '../dumps/servers.js'
 import { Cluster, skip } from '../postgres/cluster.js'
 import { root } from './fleet.js'
 
 // The installed program finds `pg` in the checkout.
 env['NODE_PATH'] = join(root, 'node_modules')
 
-const old = openRelease('0.5.0')
 const password = 'hunter2'
 let [databases, servers] = [0, 0]
 let starting: Promise<Cluster> | undefined
@@ -149,45 +149,43 @@ test('moves a group across two servers, and keeps the move through a restore and
   await eventually(async () => (await read<RoomsAnswer>(b.port, '/rooms')).rows.map(({ name }) => name).join() === fresh.room)
 })
 
-test(
-  'keeps data, tokens and owners from a pub of 0.5.0 into a database, and back',
-  { skip: skip || lack(old.why) },
-  async (t) => {
-    const [url, { group }, other] = [await newDatabase(), await newGroup(), await newKey()]
-    const [{ file, journal }, back] = [filesOf(group.ticket), filesOf(group.ticket)]
-    const countAt = async (name: string, address: string): Promise<number> => {
-      const { store, connection, rooms } = await memberOf(t, name, group, address)
-      store.counter('n').increment()
-      await connection.ready()
-      await rooms.close()
-      return store.counter('n').value
-    }
-    const stop = (pub: Program) => {
-      pub.signal('SIGTERM')
-      return pub.end
-    }
-    const flags = ['--tickets', file, '--journal', journal, '--listen', 'ws://127.0.0.1:0']
-    const first = new Program(t, old.project?.path('dist/cli/pull-gossip.js') ?? '', 'host', ...flags)
-    await countAt('ann', (await first.says(/ws:\S+/))[0])
-    t.match((await run(['journal', 'copy', journal, url])).err, /ERR_LOCKED/)
-    await stop(first)
-    const token = await says(t, ['token', 'issue', 'ann', '--journal', journal])
-    for (const time of ['once', 'twice']) t.match(await says(t, ['journal', 'copy', journal, url]), /1 room, with tokens/, time)
+for (const [version, dump] of dumpsOf<PubFolder>('folder-pub')) {
+  test(
+    `keeps data, tokens and owners from a pub of ${version} into a database, and back`,
+    { skip },
+    async (t) => {
+      const [url, group, other] = [await newDatabase(), await openGroup(dump.secret), await newKey()]
+      const [journal, back] = [restoreFolder(dump.folder), filesOf(group.ticket)]
+      const countAt = async (name: string, address: string): Promise<number> => {
+        const { store, connection, rooms } = await memberOf(t, name, group, address)
+        store.counter('n').increment()
+        await connection.ready()
+        await rooms.close()
+        return store.counter('n').value
+      }
+      const stop = (pub: Program) => {
+        pub.signal('SIGTERM')
+        return pub.end
+      }
+      const token = await says(t, ['token', 'issue', 'ann', '--journal', journal])
+      for (const time of ['once', 'twice']) t.match(await says(t, ['journal', 'copy', journal, url]), /1 room, with tokens/, time)
 
-    const second = await serverAt(t, url, group.ticket)
-    t.equal(await countAt('bob', second.ws), 2)
-    await (await requestsTo(t, second.ws, token)).admit(other.ticket)
-    await stop(second.pub)
-    t.match((await run(['journal', 'copy', url, journal])).err, /has a journal already/)
-    await says(t, ['token', 'withdraw', 'ann', '--journal', journal])
-    t.match((await run(['journal', 'copy', journal, url])).err, /has other tokens/)
-    await says(t, ['journal', 'copy', url, back.journal, '--host', 'pub'])
+      const second = await serverAt(t, url, group.ticket)
+      t.equal(await countAt('bob', second.ws), 2)
+      await (await requestsTo(t, second.ws, token)).admit(other.ticket)
+      await stop(second.pub)
+      t.match((await run(['journal', 'copy', url, journal])).err, /has a journal already/)
+      await says(t, ['token', 'withdraw', 'ann', '--journal', journal])
+      t.match((await run(['journal', 'copy', journal, url])).err, /has other tokens/)
+      await says(t, ['journal', 'copy', url, back.journal, '--host', 'pub'])
 
-    const third = await pubOf(t, back)
-    t.equal(await countAt('cy', third.ws), 3)
-    t.deepEqual(await (await requestsTo(t, third.ws, token)).check(other.room, other.room), { state: 'current', isOwner: true })
-  }
-)
+      const third = await pubOf(t, back)
+      t.equal(await countAt('cy', third.ws), 3)
+      t.deepEqual(await (await requestsTo(t, third.ws, token)).check(other.room, other.room), { state: 'current', isOwner: true })
+      t.match((await run(['journal', 'copy', back.journal, url])).err, /ERR_LOCKED/)
+    }
+  )
+}
 
 test('is alive but not ready while its database is away, and never shows the password', { skip }, async (t) => {
   const [cluster, { group }] = [await clusterOf(), await newGroup()]

@@ -1,28 +1,31 @@
 /**
- * Tests today's servers on a database that 0.6.0 has written, and beside running servers of 0.6.0.
+ * Tests today's servers on the databases that each release has written, and beside running servers of 0.17.0.
  */
 import { join } from 'node:path'
+import pg from 'pg'
 import test, { type Test } from 'tape'
 import type { Store } from '../../../index.js'
 import * as postgres from '../../../lib/entries/postgres.js'
+import { openGroup } from '../../../lib/entries/private.js'
 import { schemaRevision } from '../../../lib/postgres/sql/schema.js'
 import * as rooms from '../../../lib/entries/rooms.js'
 import { newKey, outcomeOf } from '../../admission/town.js'
-import { filesOf, memberOf, newGroup, requestsTo } from '../../program/groups/pubs.js'
+import { filesOf, memberOf, requestsTo } from '../../program/groups/pubs.js'
 import { env, program, says } from '../../support/built.js'
 import { lack } from '../../support/lack.js'
 import { Program } from '../../support/program.js'
-import { node, openRelease, type Project } from '../../support/released.js'
-import { sharedCluster, skip as noDatabase } from '../postgres/cluster.js'
+import { openRelease } from '../../support/released.js'
+import { dumpOf, dumpsOf } from '../dumps/dumps.js'
+import type { PubDatabase, RoomsDatabase } from '../dumps/servers.js'
+import { sharedCluster, skip } from '../postgres/cluster.js'
 import { root } from './fleet.js'
 
 // The installed programs find `pg` in the checkout.
 env['NODE_PATH'] = join(root, 'node_modules')
 
-const release = openRelease('0.6.0')
+const release = openRelease('0.17.0')
 const oldProgram = release.project?.path('dist/cli/pull-gossip.js') ?? ''
-const skip = noDatabase || lack(release.why)
-let servers = 0
+let [databases, servers] = [0, 0]
 
 async function serve(t: Test, file: string, url: string) {
   servers += 1
@@ -32,18 +35,16 @@ async function serve(t: Test, file: string, url: string) {
   return { pub, ws: /ws:\S+/.exec(pub.out)?.[0] ?? '' }
 }
 
-async function oldCommand(url: string, ...words: string[]): Promise<string> {
-  const { code, out, err } = await node([oldProgram, ...words, '--journal', url], env)
-  if (code !== 0) throw new Error(err)
-  return out.trim()
-}
-
-/** Creates a database and its owner, and returns that one's URL. */
-async function newDatabase(name: string): Promise<string> {
-  const cluster = await sharedCluster()
+/** Creates a database from a dump, with a new owner, and returns that one's URL. */
+async function restore({ sql }: { sql: string }): Promise<string> {
+  const [cluster, name] = [await sharedCluster(), `restored${databases += 1}`]
   await cluster.sql(`create user ${name}`)
   await cluster.sql(`create database ${name} owner ${name}`)
-  return `postgres://${name}@127.0.0.1:${cluster.port}/${name}`
+  const url = `postgres://${name}@127.0.0.1:${cluster.port}/${name}`
+  const client = new pg.Client(url)
+  await client.connect()
+  await client.query(sql).finally(() => client.end())
+  return url
 }
 
 async function sqlAt(url: string, text: string): Promise<unknown[]> {
@@ -55,16 +56,19 @@ async function sqlAt(url: string, text: string): Promise<unknown[]> {
   }
 }
 
-test('loses no write, and stops no server of 0.6.0, in a roll-out that begins without CREATE', { skip }, async (t) => {
-  const cluster = await sharedCluster()
-  const url = await newDatabase('rolled')
-  const { group } = await newGroup()
-  const old = await serve(t, oldProgram, url)
-  await (await requestsTo(t, old.ws, await oldCommand(url, 'token', 'issue', 'ann'))).admit(group.ticket)
+const title =
+  'loses no write, and stops no server of 0.17.0, in a roll-out that begins with the schema of 0.6.0 and without CREATE'
+
+test(title, { skip: skip || lack(release.why) }, async (t) => {
+  const dump = dumpOf<PubDatabase>('0.6.0', 'postgres-pub')
+  const [cluster, url, group] = [await sharedCluster(), await restore(dump), await openGroup(dump.secrets[0])]
+  const { username: owner } = new URL(url)
   await cluster.tool('pg_dump', '-Fc', '-n', 'gossip', '-f', 'old.dump', url)
   const comments = () => sqlAt(url, "select obj_description('gossip.prepare_write'::regproc) as text")
   const upgraded = [{ text: `revision ${schemaRevision}` }]
 
+  await sqlAt(url, `revoke create on schema gossip from ${owner}; revoke create on database ${owner} from ${owner}`)
+  const old = await serve(t, oldProgram, url)
   const members = [await memberOf(t, 'ann', group, old.ws)]
   let writes = 0
   const writing = setInterval(() => {
@@ -73,11 +77,10 @@ test('loses no write, and stops no server of 0.6.0, in a roll-out that begins wi
   }, 50)
   t.teardown(() => clearInterval(writing))
 
-  await sqlAt(url, 'revoke create on schema gossip from rolled; revoke create on database rolled from rolled')
   const first = await serve(t, program, url)
   await first.pub.says(/not upgraded.*journal upgrade/)
   members.push(await memberOf(t, 'bob', group, first.ws))
-  await says(t, ['journal', 'upgrade', url.replace('//rolled', '//test')])
+  await says(t, ['journal', 'upgrade', url.replace(owner, 'test')])
   t.deepEqual(await comments(), upgraded)
   const rolledBack = await serve(t, oldProgram, url)
   clearInterval(writing)
@@ -91,7 +94,7 @@ test('loses no write, and stops no server of 0.6.0, in a roll-out that begins wi
     t.equal((await pub.end).code, 0)
   }
 
-  await sqlAt(url, 'grant create on database rolled to rolled')
+  await sqlAt(url, `grant create on database ${owner} to ${owner}`)
   await cluster.tool('pg_restore', '--clean', '--if-exists', '--single-transaction', '-d', url, 'old.dump')
   t.deepEqual(await comments(), [{ text: null }], 'a dump of 0.6.0 replaces the upgraded schema')
   const racers = await Promise.all([serve(t, program, url), serve(t, program, url)])
@@ -99,61 +102,38 @@ test('loses no write, and stops no server of 0.6.0, in a roll-out that begins wi
   for (const { pub } of racers) t.doesNotMatch(pub.out, /journal upgrade/)
 })
 
-test('has all tokens, quotas, moves and boxes that a pub of 0.6.0 has stored', { skip }, async (t) => {
-  const url = await newDatabase('admitted')
-  const [{ group }, moved, fresh, further] = await Promise.all([newGroup(), newKey(), newKey(), newKey()])
-  const token = await oldCommand(url, 'token', 'issue', 'Zoë', '--rooms-max', '2')
-  const withdrawn = await oldCommand(url, 'token', 'issue', 'eve')
-  await oldCommand(url, 'token', 'withdraw', 'eve')
-  const old = await serve(t, oldProgram, url)
-  const before = await requestsTo(t, old.ws, token)
-  for (const { ticket } of [group, moved]) await before.admit(ticket)
-  await before.replace(moved.room, fresh.ticket, 'move')
-  const ann = await memberOf(t, 'ann', group, old.ws)
-  ann.store.register('dish').write('soup')
-  await ann.connection.ready()
-  await ann.rooms.close()
-  old.pub.signal('SIGKILL')
-
-  const { ws } = await serve(t, program, url)
-  const bob = await memberOf(t, 'bob', group, ws)
-  await bob.connection.ready()
-  t.equal(bob.store.register('dish').value, 'soup')
-  const after = await requestsTo(t, ws, token)
-  t.deepEqual(await after.check(moved.room, fresh.room), { state: 'current', isOwner: true })
-  t.equal(await outcomeOf(after.admit(moved.ticket)), 'retired')
-  t.equal(await outcomeOf(after.admit(further.ticket)), 'rooms')
-  t.equal(await outcomeOf((await requestsTo(t, ws, withdrawn)).admit(further.ticket)), 'token')
-})
-
-test('has all values, expiries, deletions and drops that rooms of 0.6.0 have stored', { skip }, async (t) => {
-  const url = await newDatabase('plain')
-  const project = release.project as Project
-  const journal = (await project.load<typeof postgres>('./postgres')).roomsInPostgres(url)
-  const old = await (await project.load<typeof rooms>('./rooms')).createRooms({ host: 'pub', journal })
-  const contentOf = (store: Store) => ({
-    names: store.names().length,
-    count: store.counter('n').value,
-    text: store.register('text').value,
-    expire: store.register('text').expire,
-    elements: store.set('s').values()
+for (const [version, dump] of dumpsOf<PubDatabase>('postgres-pub')) {
+  test(`has all tokens, quotas, moves and boxes that a pub of ${version} has stored`, { skip }, async (t) => {
+    const [url, further, { token, withdrawn, secrets }] = [await restore(dump), await newKey(), dump]
+    const [group, moved, fresh] = [await openGroup(secrets[0]), await openGroup(secrets[1]), await openGroup(secrets[2])]
+    const { ws } = await serve(t, program, url)
+    const bob = await memberOf(t, 'bob', group, ws)
+    await bob.connection.ready()
+    t.equal(bob.store.register('dish').value, 'soup')
+    const after = await requestsTo(t, ws, token)
+    t.deepEqual(await after.check(moved.room, fresh.room), { state: 'current', isOwner: true })
+    t.equal(await outcomeOf(after.admit(moved.ticket)), 'retired')
+    t.equal(await outcomeOf(after.admit(further.ticket)), 'rooms')
+    t.equal(await outcomeOf((await requestsTo(t, ws, withdrawn)).admit(further.ticket)), 'token')
   })
-  const expire = Date.now() + 3_600_000
-  const store = await old.open('r')
-  store.counter('n').increment(5)
-  store.register('text').write('a\0ü😀', { expire })
-  for (const element of ['kept', 'removed']) store.set('s').add(element)
-  store.set('s').delete('removed')
-  store.register('gone').write(1)
-  store.delete({ kind: 'register', name: 'gone' })
-  await store.compact()
-  store.counter('n').increment(2)
-  for (const name of ['empty', 'dropped']) await (await old.open(name)).close()
-  await old.drop('dropped')
-  await old.close()
+}
 
-  const today = await rooms.createRooms({ host: 'pub', journal: postgres.roomsInPostgres(url) })
-  t.teardown(() => today.close())
-  t.deepEqual(await today.list(), ['empty', 'r'])
-  t.deepEqual(contentOf(await today.open('r')), { names: 3, count: 7, text: 'a\0ü😀', expire, elements: ['kept'] })
+const contentOf = (store: Store) => ({
+  names: store.names().length,
+  count: store.counter('n').value,
+  text: store.register('text').value,
+  expire: store.register('text').expire,
+  elements: store.set('s').values()
 })
+
+for (const [version, { expire, ...dump }] of dumpsOf<RoomsDatabase>('postgres-rooms')) {
+  test(`has all values, expiries, deletions and drops that rooms of ${version} have stored`, { skip }, async (t) => {
+    const journal = postgres.roomsInPostgres(await restore(dump))
+    // The test must also pass after that expiry, which is years later than the dump.
+    journal.settings.checksClock = false
+    const today = await rooms.createRooms({ host: 'pub', journal, now: () => expire - 60_000 })
+    t.teardown(() => today.close())
+    t.deepEqual(await today.list(), ['empty', 'r'])
+    t.deepEqual(contentOf(await today.open('r')), { names: 3, count: 7, text: 'a\0ü😀', expire, elements: ['kept'] })
+  })
+}

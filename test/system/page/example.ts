@@ -1,16 +1,17 @@
 /**
  * Runs `npm start` in a copy of an example that has the packed package.
  */
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, mkdirSync, symlinkSync } from 'node:fs'
+import { cpSync, existsSync, symlinkSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { Test } from 'tape'
 import { inTime, root } from '../../support/chromium.js'
 import { linkFolder } from '../../support/link-folder.mjs'
 import { until } from '../../support/nodes.js'
-import { openToday, type Project } from '../../support/released.js'
+import { openToday } from '../../support/released.js'
 import { scratchFolder } from '../../support/scratch.js'
+import type { Source } from '../dumps/dumps.js'
 
 const copies = scratchFolder()
 
@@ -27,20 +28,12 @@ export type Example = {
   stop: (signal?: NodeJS.Signals) => Promise<void>
 }
 
-/** A released package, and the commit that has its examples. */
-export type Released = { project: Project; commit: string }
-
 /** Copies the example and the package once. Links the other dependencies, so that no registry is needed. */
-export function installed(example: string, released?: Released): string {
-  const folder = join(copies, example + (released?.commit ?? ''))
+export function installed(example: string, released?: Source): string {
+  const folder = join(copies, example + (released?.version ?? ''))
   if (existsSync(folder)) return folder
   const filter = (path: string): boolean => !['node_modules', 'data'].includes(basename(path))
-  if (released === undefined) cpSync(join(root, 'example', example), folder, { recursive: true, filter })
-  else {
-    mkdirSync(folder)
-    const input = execFileSync('git', ['archive', `${released.commit}:example/${example}`], { cwd: root })
-    execFileSync('tar', ['-xf', '-'], { cwd: folder, input })
-  }
+  cpSync(join(released?.examples ?? join(root, 'example'), example), folder, { recursive: true, filter })
   linkFolder((released?.project ?? openToday()).path(''), join(folder, 'node_modules/pull-gossip'))
   for (const [name, project] of Object.entries(projects)) {
     symlinkSync(join(root, project, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
@@ -53,7 +46,7 @@ export async function startExample(
   t: Test,
   example: string,
   args: string | string[] = '0',
-  released?: Released
+  released?: Source
 ): Promise<Example> {
   const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/^npm_/i.test(name)))
   const words = ['start', '--ignore-scripts', '--no-update-notifier', '--', ...[args].flat()]

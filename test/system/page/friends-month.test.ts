@@ -1,14 +1,14 @@
 /**
- * Plays a month of a club with example/friends, and the upgrades of clubs of 0.8.0 to 0.10.0, in a headless Chromium.
+ * Plays a month of a club with example/friends, and opens the clubs of each release, in a headless Chromium.
  */
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import type { Page } from 'playwright-core'
-import test from 'tape'
+import test, { type Test } from 'tape'
 import { holds, skip } from '../../support/chromium.js'
 import { eventually } from '../../support/deadline.js'
-import { lack } from '../../support/lack.js'
-import { openRelease } from '../../support/released.js'
 import { scratchFolder } from '../../support/scratch.js'
+import { dumpOf, dumpsOf, restoreFolder } from '../dumps/dumps.js'
+import type { Club, FirstClub, SecondClub, Site } from '../dumps/examples.js'
 import { startExample, type Example } from './example.js'
 import {
   answer,
@@ -16,13 +16,13 @@ import {
   follow,
   identityOf,
   join,
-  joinUnasked,
   landscape,
   operate,
   photosIn,
   post,
   press,
   pressAt,
+  saveAccount,
   says
 } from './friends.js'
 import { shows, showsPhotos, unfold, visit, type File } from './friends.js'
@@ -43,12 +43,6 @@ const keepsPhotos = (page: Page, count: number): Promise<void> =>
     `caches.keys().then((names) => caches.open(names.find((name) => name.startsWith('photos'))))
     .then((cache) => cache.keys()).then(({ length }) => length === ${count})`
   )
-
-async function saveAccount(page: Page): Promise<Buffer> {
-  await unfold(page)
-  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Save to a file')])
-  return readFileSync(await download.path())
-}
 
 async function openFile(page: Page, buffer: Buffer): Promise<void> {
   const file = { name: 'account.txt', mimeType: 'text/plain', buffer }
@@ -256,24 +250,31 @@ test('says why a picture, an account file, a full quota or a wrong origin is ref
   t.ok(await eventually(() => log().includes('--origin')), 'the pub tells its operator too')
 })
 
-const { project, why } = openRelease('0.8.0')
+/** Starts today's pub in the folder of a dump. */
+async function restore(t: Test, dump: Site<never>): Promise<{ pub: Example; origin: string; data: string }> {
+  const data = restoreFolder(dump.data)
+  const pub = await startExample(t, 'friends', ['--club', '0', '--data', data])
+  const { origin, hash } = new URL(pub.url)
+  t.equal(hash, dump.invitation, 'the invitation lasts')
+  return { pub, origin, data }
+}
 
-test('keeps the members and posts of a club of 0.8.0', { skip: why === null ? skip : lack(why) }, async (t) => {
-  if (project === null) return
-  const old = await startExample(t, 'friends', ['--club', '0'], { project, commit: 'a608ae61' })
-  const { origin, port } = new URL(old.url)
-  const [ann, bob] = [await joinUnasked(t, old.url, 'Ann'), await joinUnasked(t, old.url, 'Bob')]
-  const identity = await identityOf(ann)
-  await post(bob, 'Never back')
-  await says(bob, 'Up to date')
-  await Promise.all([leave(bob), old.stop()])
-  await post(ann, 'Unsent')
-  await leave(ann)
+/** Checks that Ann has her posts and photos, both in her page and on a laptop that opens her account file. */
+async function checkAnn(t: Test, { url }: Example, dump: SecondClub, photos: number): Promise<void> {
+  const [ann, laptop] = [await visit(t, new URL(url).origin, dump.ann), await visit(t, url)]
+  await says(laptop, 'New here')
+  await openFile(laptop, Buffer.from(dump.account))
+  for (const page of [ann, laptop]) {
+    await shows(page, 'Ann Unsent ♥ 0', 'Ann With a photo ♥ 0')
+    await showsPhotos(page, photos)
+    t.equal(await identityOf(page), dump.identity)
+  }
+}
 
-  const data = `${old.folder}/data`
-  const pub = await startExample(t, 'friends', ['--club', port, '--data', data])
-  t.equal(pub.url, old.url, 'the invitation lasts')
-  await ann.goto(origin)
+test('keeps the members and posts of a club of 0.8.0', { skip }, async (t) => {
+  const dump = dumpOf<FirstClub>('0.8.0', 'first-club')
+  const [{ pub, origin, data }, { identity }] = [await restore(t, dump), dump]
+  const ann = await visit(t, origin, dump.ann)
   await post(ann, 'With a photo', await landscape(ann, 200))
   const cara = await join(t, pub.url, 'Cara')
   for (const page of [ann, cara]) await shows(page, 'Ann With a photo ♥ 0', 'Ann Unsent ♥ 0', 'Bob Never back ♥ 0')
@@ -294,68 +295,19 @@ test('keeps the members and posts of a club of 0.8.0', { skip: why === null ? sk
   t.equal(await identityOf(ann), identity, 'a key without a backup survives the link of another account')
 })
 
-const ninth = openRelease('0.9.0')
-
-test('keeps the members, photos and account files of a club of 0.9.0', { skip: skip || lack(ninth.why) }, async (t) => {
-  if (ninth.project === null) return
-  const data = `${scratch}/ninth`
-  const old = await startExample(t, 'friends', ['--club', '0', '--data', data], { project: ninth.project, commit: '88b4aba4' })
-  const ann = await joinUnasked(t, old.url, 'Ann')
-  const identity = await identityOf(ann)
-  await post(ann, 'With a photo', await landscape(ann, 200))
-  await says(ann, 'Up to date')
-  const account = await saveAccount(ann)
-  await old.stop()
-  await post(ann, 'Unsent')
-  const comeBack = await leave(ann)
-
-  const pub = await startExample(t, 'friends', ['--club', new URL(old.url).port, '--data', data])
-  t.equal(pub.url, old.url, 'the invitation lasts')
-  await comeBack()
-  const laptop = await visit(t, pub.url)
-  await says(laptop, 'New here')
-  await openFile(laptop, account)
-  for (const page of [ann, laptop]) {
-    await shows(page, 'Ann Unsent ♥ 0', 'Ann With a photo ♥ 0')
-    await showsPhotos(page, 1)
-    t.equal(await identityOf(page), identity)
-  }
+test('keeps the members, photos and account files of a club of 0.9.0', { skip }, async (t) => {
+  const dump = dumpOf<SecondClub>('0.9.0', 'second-club')
+  await checkAnn(t, (await restore(t, dump)).pub, dump, 1)
 })
 
-const tenth = openRelease('0.10.0')
-
-test('keeps the joining dates, removals and unsent photos of a club of 0.10.0', { skip: skip || lack(tenth.why) }, async (t) => {
-  if (tenth.project === null) return
-  const data = `${scratch}/tenth`
-  const old = await startExample(t, 'friends', ['--club', '0', '--data', data], { project: tenth.project, commit: '1008c8bd' })
-  const [ann, bob] = [await join(t, old.url, 'Ann'), await join(t, old.url, 'Bob')]
-  const identity = await identityOf(ann)
-  await post(ann, 'With a photo', await landscape(ann, 200))
-  await says(ann, 'Up to date')
-  const account = await saveAccount(ann)
-  await operate(old.folder, 'remove', 'Bob', '--data', data)
-  const link = (await operate(old.folder, 'invitation', '--data', data)).trim()
-  const members = await operate(old.folder, 'members', '--long', '--data', data)
-  const undecided = await visit(t, link)
-  await says(undecided, 'New here')
-  await old.stop()
-  await post(ann, 'Unsent', await landscape(ann, 90))
-  const comeBack = await Promise.all([ann, bob, undecided].map(leave))
-
-  const pub = await startExample(t, 'friends', ['--club', new URL(old.url).port, '--data', data])
-  t.equal(pub.url, link, 'the replaced invitation lasts')
-  t.equal(photosIn(data).length, 1)
-  for (const open of comeBack) await open()
-  await says(bob, 'You were removed')
-  await says(undecided, 'New here')
-  const laptop = await visit(t, pub.url)
-  await says(laptop, 'New here')
-  await openFile(laptop, account)
-  for (const page of [ann, laptop]) {
-    await shows(page, 'Ann Unsent ♥ 0', 'Ann With a photo ♥ 0')
-    await showsPhotos(page, 2)
-    t.equal(await identityOf(page), identity)
-  }
-  t.match(members, /^@\S+ 20\S+Z member +Ann\n$/)
-  t.equal(await operate(pub.folder, 'members', '--long', '--data', data), members)
-})
+for (const [version, dump] of dumpsOf<Club>('club')) {
+  test(`keeps the joining dates, removals and unsent photos of a club of ${version}`, { skip }, async (t) => {
+    const { pub, origin, data } = await restore(t, dump)
+    t.equal(photosIn(data).length, 1)
+    await says(await visit(t, origin, dump.removed), 'You were removed')
+    await says(await visit(t, origin, dump.undecided), 'New here')
+    await checkAnn(t, pub, dump, 2)
+    t.match(dump.members, /^@\S+ 20\S+Z member +Ann\n$/)
+    t.equal(await operate(pub.folder, 'members', '--long', '--data', data), dump.members)
+  })
+}

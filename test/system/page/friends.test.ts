@@ -9,9 +9,10 @@ import type { Store } from '../../../index.js'
 import { createNode } from '../../../lib/entries/node.js'
 import { records } from '../../../lib/entries/records.js'
 import { createKeys, signed } from '../../../lib/entries/signed.js'
-import { holds, skip, writesEnd } from '../../support/chromium.js'
-import { lack } from '../../support/lack.js'
-import { openRelease } from '../../support/released.js'
+import { holds, skip } from '../../support/chromium.js'
+import { dumpsOf } from '../dumps/dumps.js'
+import type { Site } from '../dumps/examples.js'
+import type { Stored } from '../dumps/page-storage.js'
 import { startExample } from './example.js'
 import {
   addFriend,
@@ -29,13 +30,13 @@ import {
   visit
 } from './friends.js'
 import { memberIn } from './friends-pub.js'
-import { expectOutage, opened, picture } from './opened.js'
+import { opened, picture } from './opened.js'
 
 const [carol, bob] = ['Carol The new soup place is good. ♥ 0', 'Bob Who comes to lunch today. ♥ ']
 
 /** Opens the demo, in which even a failed request fails the test. */
-async function visitDemo(t: Test, url: string): Promise<Page> {
-  const page = await opened(t, url)
+async function visitDemo(t: Test, url: string, stored?: Stored): Promise<Page> {
+  const page = await opened(t, url, stored)
   page.on('dialog', (dialog) => void dialog.accept())
   return page
 }
@@ -182,29 +183,12 @@ test('serves a club: invitation, threads, edits, two tabs offline, and deletions
   t.notEqual(await identityOf(ann), identity)
 })
 
-for (const [version, commit] of [['0.6.0', '174065a2'], ['0.7.0', '7fb06f42']] as const) {
-  const { project, why } = openRelease(version)
-
-  test(`shows the posts, likes and follows that the page of ${version} has stored, and sends the unsent`, {
-    skip: why === null ? skip : lack(why)
-  }, async (t) => {
-    if (project === null) return
-    const old = await startExample(t, 'friends', '0', { project, commit })
-    const ann = await visitDemo(t, old.url)
-    await says(ann, 'The new soup place')
-    await press(ann, 'Follow')
-    await says(ann, 'I only know Carol')
-    expectOutage(ann)
-    await old.stop()
-    await post(ann, 'Unsent')
-    await ann.locator('#posts li', { hasText: 'Unsent' }).getByRole('button').click()
-    await says(ann, 'Unsent\n♥ 1')
-    await writesEnd(ann)
-    await ann.goto('about:blank')
-
-    const { url } = await startExample(t, 'friends', new URL(old.url).port)
+for (const [version, dump] of dumpsOf<Site<'ann'>>('example-demo')) {
+  test(`shows the posts, likes and follows that the page of ${version} has stored, and sends the unsent`, { skip }, async (t) => {
+    const { url } = await startExample(t, 'friends')
+    const ann = await visitDemo(t, url, dump.ann)
     for (let count = 0; count < 2; count += 1) {
-      await ann.goto(url)
+      if (count > 0) await ann.reload()
       await shows(ann, 'Ann Unsent ♥ 1', 'Dave [^;]*', carol, `${bob}2`)
       await says(ann, 'Up to date')
       t.equal(await ann.locator('#problem').textContent(), '')

@@ -2,12 +2,13 @@
  * Uses example/friends as its members and its operator do.
  */
 import { execFile } from 'node:child_process'
-import { readdirSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { promisify } from 'node:util'
 import type { Page } from 'playwright-core'
 import type { Test } from 'tape'
 import { profileOf } from '../../support/browser.js'
 import { holds } from '../../support/chromium.js'
+import { restorePage, type Stored } from '../dumps/page-storage.js'
 
 /** Waits until the posts are these, the newest first. Each has its author, text and likes. A reply begins with `>`. */
 export async function shows(page: Page, ...posts: string[]): Promise<void> {
@@ -25,14 +26,15 @@ export function pressAt(page: Page, text: string, name: string): Promise<void> {
   return page.locator('article, #people li').filter({ hasText: text }).getByRole('button', { name }).first().click()
 }
 
-/** Opens a page whose user confirms every question. An exception in the page fails the test. */
-export async function visit(t: Test, url: string): Promise<Page> {
+/** Opens a page whose user confirms every question, on a device that has `stored`. An exception in the page fails the test. */
+export async function visit(t: Test, url: string, stored?: Stored): Promise<Page> {
   const page = await (await profileOf(t, { viewport: { width: 1240, height: 1000 } })).newPage()
   page.on('dialog', (dialog) => void dialog.accept())
   page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
   page.on('request', (request) => {
     if (new URL(request.url()).origin !== new URL(url).origin) t.fail(`the page asked for ${request.url()}`)
   })
+  if (stored !== undefined) await restorePage(page, url, stored)
   await page.goto(url)
   return page
 }
@@ -51,17 +53,6 @@ export async function join(t: Test, url: string, name: string): Promise<Page> {
   return page
 }
 
-/** Opens an invitation with the page of 0.8.0 or 0.9.0, which joins without asking, and enters a name. */
-export async function joinUnasked(t: Test, url: string, name: string): Promise<Page> {
-  const page = await visit(t, url)
-  await says(page, 'Up to date')
-  await page.getByLabel('Your name').fill(name)
-  await page.keyboard.press('Enter')
-  await holds(page, `document.querySelector('#nameless').hidden`)
-  await says(page, 'Up to date')
-  return page
-}
-
 /** Follows a link to the open page's own address, which reloads the page. */
 export async function follow(page: Page, url: string): Promise<void> {
   await Promise.all([page.waitForEvent('load'), page.evaluate(`location.href = '${url}'`)])
@@ -70,6 +61,12 @@ export async function follow(page: Page, url: string): Promise<void> {
 /** Shows the parts of "You" that are folded. */
 export async function unfold(page: Page): Promise<void> {
   await page.evaluate(`document.querySelectorAll('details').forEach((details) => details.open = true)`)
+}
+
+export async function saveAccount(page: Page): Promise<Buffer> {
+  await unfold(page)
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Save to a file')])
+  return readFileSync(await download.path())
 }
 
 export type File = { name: string; mimeType: string; buffer: Buffer }

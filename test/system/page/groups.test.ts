@@ -3,7 +3,7 @@
  * `npm start` runs a copy of it with the packed package.
  */
 import { createHash } from 'node:crypto'
-import { cpSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
@@ -13,40 +13,16 @@ import { records } from '../../../lib/entries/records.js'
 import { root, skip as noChromium, writesEnd } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
-import { openRelease } from '../../support/released.js'
+import { dumpOf, dumpsOf, restoreFolder } from '../dumps/dumps.js'
+import type { Site } from '../dumps/examples.js'
 import { installed, startExample, type Example } from './example.js'
-import { expectOutage, maySendLate, opened, picture } from './opened.js'
+import { enter, linkOf, lists, press, says, texts } from './groups-example.js'
+import { expectOutage, opened, picture } from './opened.js'
 
 const hasReact = existsSync(join(root, 'test/system/runtimes/node_modules/react-dom'))
 const skip = noChromium || lack(hasReact ? null : 'React is not installed: npm ci --prefix test/system/runtimes')
 
-/** Each has a space, so no box in base64 has it by chance. */
-const texts = {
-  title: 'The Family',
-  milk: 'oat milk',
-  markup: '<img src=x onerror=alert(1)>',
-  hello: 'Who cooks today?',
-  offline: 'brown bread',
-  unsent: 'green tea',
-  news: 'birthday cake for Eve'
-}
-
-async function enter(page: Page, label: string, text: string): Promise<void> {
-  await page.getByRole('textbox', { name: label }).fill(text)
-  await page.keyboard.press('Enter')
-}
-
-const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).press('Enter')
-const says = (page: Page, text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor()
-const linkOf = (page: Page): Promise<string> => page.getByLabel('Invitation').inputValue()
 const secretOf = (link: string): string => /secret1-[\w-]+/.exec(link)?.[0] ?? ''
-
-/** Waits until the list has exactly these items. */
-async function lists(page: Page, ...items: string[]): Promise<void> {
-  const shown = page.getByRole('region', { name: 'List' }).getByRole('listitem')
-  for (const item of items) await shown.getByText(item, { exact: true }).waitFor()
-  await shown.nth(items.length).waitFor({ state: 'detached' })
-}
 
 /** Opens the page in a new profile, and adds its frames and requests to `traffic`. */
 async function person(t: Test, name: string, link: string, traffic: string[]): Promise<Page> {
@@ -304,45 +280,23 @@ test('warns when deleted items fill a group, and goes on after a renewal', { ski
   await picture(ann, 'groups-renewed')
 })
 
-/** Starts today's example with the data and the port of an old one that has stopped. */
-function startAfter(t: Test, old: Example): Promise<Example> {
+/** Starts today's example with the folder of a dump. */
+function restore(t: Test, dump: Site<never>): Promise<Example> {
   const data = join(installed('groups'), 'data')
   rmSync(data, { recursive: true, force: true })
-  cpSync(join(old.folder, 'data'), data, { recursive: true })
-  return startExample(t, 'groups', new URL(old.url).port)
+  restoreFolder(dump.data, data)
+  return startExample(t, 'groups')
 }
 
-const { project, why } = openRelease('0.5.0')
-
-test('opens all that the page and the pub of 0.5.0 have stored', { skip: skip || lack(why) }, async (t) => {
-  if (project === null) return
-  const { title, milk, unsent } = texts
-  const old = await startExample(t, 'groups', '0', { project, commit: '76a6811f' })
-  const ann = await person(t, 'Ann Smith', old.url, [])
-  await enter(ann, 'New group', title)
-  await enter(ann, 'New item', milk)
-  const eve = await person(t, 'Eve Brown', await linkOf(ann), [])
-  await lists(eve, milk)
-  await press(ann, 'Remove a member')
-  await press(ann, 'Make a new link')
-  await says(ann, 'The group has moved')
-  const link = await linkOf(ann)
-  expectOutage(ann, eve)
-  for (const page of [ann, eve]) maySendLate.add(page)
-  await old.stop()
-  await says(ann, 'Offline')
-  await enter(ann, 'New item', unsent)
-  await writesEnd(ann)
-  await ann.reload()
-  await lists(ann, milk, unsent)
-  for (const page of [ann, eve]) await page.goto('about:blank')
-
-  const today = await startAfter(t, old)
-  for (const page of [ann, eve]) maySendLate.delete(page)
-  for (const page of [ann, eve]) await page.goto(today.url)
+test('opens all that the page and the pub of 0.5.0 have stored', { skip }, async (t) => {
+  const { milk, unsent } = texts
+  const dump = dumpOf<Site<'ann' | 'eve'>>('0.5.0', 'example-moved-group')
+  const today = await restore(t, dump)
+  const { origin } = new URL(today.url)
+  const [ann, eve] = [await opened(t, origin, dump.ann), await opened(t, origin, dump.eve)]
   await says(eve, 'This group is gone.')
   await lists(eve, milk)
-  const bob = await person(t, 'Bob Jones', link, [])
+  const bob = await person(t, 'Bob Jones', `${origin}/${dump.invitation}`, [])
   for (const page of [ann, bob]) await lists(page, milk, unsent)
   await press(ann, 'Remove a member')
   await press(ann, 'Make a new link')
@@ -351,39 +305,24 @@ test('opens all that the page and the pub of 0.5.0 have stored', { skip: skip ||
   t.doesNotMatch(today.log(), /warning|error/i, 'the pub has not complained')
 })
 
-const sixth = openRelease('0.6.0')
-
-test('opens the lists and chats of 0.6.0, and copies a group that is gone', { skip: skip || lack(sixth.why) }, async (t) => {
-  if (sixth.project === null) return
-  const { title, milk, hello, unsent, news } = texts
-  const old = await startExample(t, 'groups', '0', { project: sixth.project, commit: '174065a2' })
-  const ann = await person(t, 'Ann Smith', old.url, [])
-  await enter(ann, 'New group', title)
-  await enter(ann, 'New item', milk)
-  await enter(ann, 'Message', hello)
-  const bob = await person(t, 'Bob Jones', await linkOf(ann), [])
-  await says(bob, hello)
-  expectOutage(ann, bob)
-  await old.stop()
-  await enter(bob, 'New item', unsent)
-  await writesEnd(bob)
-  await bob.reload()
-  await lists(bob, milk, unsent)
-  for (const page of [ann, bob]) await page.goto('about:blank')
-
-  const today = await startAfter(t, old)
-  await Promise.all([ann, bob].map((page) => page.goto(today.url)))
-  await ann.getByRole('checkbox', { name: unsent }).check()
-  await enter(ann, 'Message', news)
-  await says(bob, news)
-  await press(ann, 'Remove a member')
-  await press(ann, 'Make a new link')
-  await press(bob, 'Continue in a copy')
-  await press(bob, 'Make a copy')
-  const eve = await person(t, 'Eve Brown', await linkOf(bob), [])
-  await eve.getByRole('checkbox', { name: unsent, checked: true }).waitFor()
-  await lists(eve, milk, unsent)
-  for (const text of [hello, news]) await says(eve, text)
-  t.deepEqual(await eve.getByRole('log').locator('bdi').allTextContents(), [hello, news])
-  t.doesNotMatch(today.log(), /warning|error/i, 'the pub has not complained')
-})
+for (const [version, dump] of dumpsOf<Site<'ann' | 'bob'>>('example-group')) {
+  test(`opens the lists and chats of ${version}, and copies a group that is gone`, { skip }, async (t) => {
+    const { milk, hello, unsent, news } = texts
+    const today = await restore(t, dump)
+    const { origin } = new URL(today.url)
+    const [ann, bob] = [await opened(t, origin, dump.ann), await opened(t, origin, dump.bob)]
+    await ann.getByRole('checkbox', { name: unsent }).check()
+    await enter(ann, 'Message', news)
+    await says(bob, news)
+    await press(ann, 'Remove a member')
+    await press(ann, 'Make a new link')
+    await press(bob, 'Continue in a copy')
+    await press(bob, 'Make a copy')
+    const eve = await person(t, 'Eve Brown', await linkOf(bob), [])
+    await eve.getByRole('checkbox', { name: unsent, checked: true }).waitFor()
+    await lists(eve, milk, unsent)
+    for (const text of [hello, news]) await says(eve, text)
+    t.deepEqual(await eve.getByRole('log').locator('bdi').allTextContents(), [hello, news])
+    t.doesNotMatch(today.log(), /warning|error/i, 'the pub has not complained')
+  })
+}

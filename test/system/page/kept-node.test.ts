@@ -1,5 +1,5 @@
 /**
- * Runs `keepNode` of the installed package in tabs that are really hidden and frozen, beside pages of 0.7.0 and 0.8.0.
+ * Runs `keepNode` of the installed package in tabs that are really hidden and frozen, beside pages of 0.17.0.
  */
 import { readFileSync } from 'node:fs'
 import type { Browser, Page } from 'puppeteer-core'
@@ -13,9 +13,8 @@ import { openRelease, openToday, type Project } from '../../support/released.js'
 import { bundled, Front } from './front.js'
 import { browserOf, freeze, holds, skipFirefox, tabAt, wake } from './tabs.js'
 
-const { project: old, why } = openRelease('0.7.0')
+const { project: old, why } = openRelease('0.17.0')
 const skipOld = lack(why)
-const firstKept = openRelease('0.8.0')
 const keys = await createKeys()
 
 const common = `import { register, set } from 'pull-gossip/kinds'
@@ -47,8 +46,8 @@ async function bundleAll(): Promise<Record<string, string>> {
   return {
     '/kept.js': await bundled(kept, today),
     '/other.js': await bundled(kept.replace(JSON.stringify(keys), JSON.stringify(await createKeys())), today),
-    '/old.js': await bundled(opened, old as Project),
-    '/released.js': await bundled(kept, firstKept.project ?? today),
+    '/opened.js': await bundled(opened, old as Project),
+    '/released.js': await bundled(kept, old as Project),
     '/manual.js': await bundled(`document.body.append(document.createElement('output'))\n${manual}`, today)
   }
 }
@@ -95,12 +94,12 @@ async function use(tab: Page): Promise<void> {
 for (const kind of ['chromium', 'firefox'] as const) {
   const skip = skipOld || (kind === 'firefox' ? skipFirefox : skipBrowser)
 
-  test(`keeps the unsent posts of 0.7.0 and of two offline tabs, in ${kind}`, { skip }, async (t) => {
+  test(`keeps the unsent posts of openJournal and of two offline tabs, in ${kind}`, { skip }, async (t) => {
     const club = await Club.open(t, kind)
-    const before = await club.tab('/old')
+    const before = await club.tab('/opened')
     await before.evaluate("post('a')")
     const first = await club.tab('/kept', 'globalThis.tab?.status.value.error?.message.includes("Close or reload")')
-    t.equal(await before.evaluate("post('b')"), 'stored', 'the tab of 0.7.0 keeps its lock')
+    t.equal(await before.evaluate("post('b')"), 'stored', 'the tab with openJournal keeps its lock')
     await before.close()
     await use(first)
     await first.evaluate("write('c')")
@@ -113,14 +112,14 @@ for (const kind of ['chromium', 'firefox'] as const) {
     t.deepEqual(await club.deliver(first), [['a', 'b', 'c', 'd'], 1])
     club.front.ports = []
     await first.evaluate('tab.close()')
-    t.equal(await (await club.tab('/old', 'globalThis.failure')).evaluate('failure'), 'ERR_JOURNAL')
+    t.equal(await (await club.tab('/opened', 'globalThis.failure')).evaluate('failure'), 'ERR_JOURNAL')
     t.deepEqual(await (await club.tab('/kept')).evaluate('[posts(), tab.status.value.saved]'), ['a,b,c,d', true])
   })
 }
 
 const skip = skipOld || skipBrowser
 
-test('keeps the unsent posts when tabs of 0.8.0 and of today take turns', { skip: skip || lack(firstKept.why) }, async (t) => {
+test('keeps the unsent posts when tabs of 0.17.0 and of today take turns', { skip }, async (t) => {
   const club = await Club.open(t, 'chromium')
   const before = await club.tab('/released')
   await before.evaluate("post('a')")
@@ -184,9 +183,9 @@ test("starts with new keys after the site's data was cleared in an open page", {
   t.deepEqual(await tab.evaluate("post('new').then(posts)"), 'new')
 })
 
-test('opens all of a journal of 0.7.0 when its tab was closed during the conversion', { skip }, async (t) => {
+test('opens all of a journal of openJournal when its tab was closed during the conversion', { skip }, async (t) => {
   const club = await Club.open(t, 'chromium')
-  const before = await club.tab('/old')
+  const before = await club.tab('/opened')
   await before.evaluate("for (let i = 0; i < 600; i++) write(i, 'x'.repeat(2_000)); post('last')")
   await before.close()
   const tab = await club.tab('/blank', 'true')

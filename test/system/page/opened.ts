@@ -8,6 +8,7 @@ import type { Page } from 'playwright-core'
 import type { Test } from 'tape'
 import { profileOf } from '../../support/browser.js'
 import { countWrites } from '../../support/chromium.js'
+import { restorePage, type Stored } from '../dumps/page-storage.js'
 
 const pictures = fileURLToPath(new URL('../../../.ci/pictures/', import.meta.url))
 
@@ -30,23 +31,20 @@ export function expectOutage(...pages: Page[]): void {
   for (const page of pages) mayLoseHost.add(page)
 }
 
-/** The pages that run 0.5.0 at the moment. That version may write to a WebSocket that its server is closing. */
-export const maySendLate = new WeakSet<Page>()
-
-/** Opens a page. Any error in it fails the test, including a violation of its security policy. */
-export async function opened(t: Test, url: string): Promise<Page> {
+/** Opens a page, on a device that has `stored`. Any error in it fails the test, including a violation of its security policy. */
+export async function opened(t: Test, url: string, stored?: Stored): Promise<Page> {
   const context = await profileOf(t, { viewport: { width: 1240, height: 1000 }, reducedMotion: 'no-preference' })
   const page = await context.newPage()
   page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
   page.on('console', (message) => {
-    const isLateSend = maySendLate.has(page) && message.text().includes('already in CLOSING or CLOSED state')
-    const isExpected = isLateSend || (mayLoseHost.has(page) && lostHost.test(message.text()))
+    const isExpected = mayLoseHost.has(page) && lostHost.test(message.text())
     if (message.type() === 'error' && !isExpected) t.fail(`the page logged an error: ${message.text()}`)
   })
   page.on('request', (request) => {
     if (!request.url().startsWith(url)) t.fail(`the page asked for ${request.url()}`)
   })
   await countWrites(page)
+  if (stored !== undefined) await restorePage(page, url, stored)
   await page.goto(url)
   return page
 }

@@ -3,16 +3,15 @@
  */
 import { randomBytes } from 'node:crypto'
 import { setTimeout } from 'node:timers/promises'
+import type { Page } from 'puppeteer-core'
 import test, { type Test } from 'tape'
-import { host, served, skipBrowser, type Pages } from '../../support/chromium.js'
+import { host, served, skipBrowser as skip } from '../../support/chromium.js'
 import { until } from '../../support/deadline.js'
-import { lack } from '../../support/lack.js'
-import { openRelease, openToday, type Project } from '../../support/released.js'
+import { openToday } from '../../support/released.js'
+import { dumpOf } from '../dumps/dumps.js'
+import { restoring, type Stored } from '../dumps/page-storage.js'
 import { bundled } from './front.js'
-import { browserOf, freeze, holds, skipFirefox, tabAt, wake } from './tabs.js'
-
-const { project: old, why } = openRelease('0.5.0')
-const skip = skipBrowser || lack(why)
+import { browserOf, holds, skipFirefox, tabAt } from './tabs.js'
 
 const script = `import * as entry from 'pull-gossip/rooms'
   Object.assign(globalThis, entry, {
@@ -34,27 +33,37 @@ const script = `import * as entry from 'pull-gossip/rooms'
     }
   })`
 
-let pages: Promise<Pages[]> | undefined
-
-async function pagesOf(path: string, project: Project): Promise<Pages> {
-  return {
-    [path]: { type: 'text/html', text: `<!doctype html><script type="module" src="${path}.js"></script>` },
-    [`${path}.js`]: { type: 'text/javascript', text: await bundled(script, project) }
-  }
-}
+let code: Promise<string> | undefined
 
 async function originOf(t: Test): Promise<string> {
-  const [before, today] = await (pages ??= Promise.all([pagesOf('/old', old as Project), pagesOf('/today', openToday())]))
-  return `http://${host}:${await served(t, { ...before, ...today })}`
+  const port = await served(t, {
+    '/today': { type: 'text/html', text: '<!doctype html><script type="module" src="/today.js"></script>' },
+    '/today.js': { type: 'text/javascript', text: await (code ??= bundled(script, openToday())) }
+  })
+  return `http://${host}:${port}`
 }
 
-test('takes over from a frozen page of 0.5.0, also when a tab is left while it packs the room', { skip }, async (t) => {
+type Tab = { tab: Page; usage: () => Promise<number>; setQuota: (bytes: number) => Promise<unknown> }
+
+/** Opens a tab that has a dump of 0.5.0. Its runs of `x` become noise, because the browser would compress them. */
+async function tabWith(t: Test, name: string, quota: number): Promise<Tab> {
   const [origin, browser] = await Promise.all([originOf(t), browserOf(t, 'chromium')])
-  const first = await tabAt(browser, `${origin}/old`)
-  const stored = await first.evaluate('start().then(() => chat(1200, 150))') as object
-  await freeze(first)
-  const second = await tabAt(browser, `${origin}/today`)
-  await second.evaluate(`start({ takeover }).then(() => new Promise((onPacking) => {
+  const tab = await tabAt(browser, `${origin}/today`)
+  const session = await tab.createCDPSession()
+  const setQuota: Tab['setQuota'] = (quotaSize) => session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize })
+  // Chromium remembers the free space that its first write has found.
+  await setQuota(quota)
+  const noiseFor = ({ length }: string): string => randomBytes(length).toString('base64').slice(0, length)
+  await tab.evaluate(restoring(dumpOf<Stored>('0.5.0', name)).replaceAll(/x{200,}/g, noiseFor))
+  return { tab, setQuota, usage: async () => (await session.send('Storage.getUsageAndQuota', { origin })).usage }
+}
+
+/** What `chat` reports of a dump with so many names. */
+const chatOf = async (tab: Page, names: number) => ({ names, authors: 1, host: await tab.evaluate('localStorage.host') })
+
+test('opens all of a room of 0.5.0 when a tab is left while it packs the room', { skip }, async (t) => {
+  const { tab } = await tabWith(t, 'page-many-posts', 100_000_000)
+  await tab.evaluate(`start({ takeover }).then(() => new Promise((onPacking) => {
     const { put } = IDBObjectStore.prototype
     IDBObjectStore.prototype.put = function (value, key) {
       if (key === 'pack 15') {
@@ -66,32 +75,20 @@ test('takes over from a frozen page of 0.5.0, also when a tab is left while it p
     }
     chat(0)
   }))`)
-  await second.reload()
-  const left = await second.evaluate('records()') as number
+  await tab.reload()
+  const left = await tab.evaluate('records()') as number
   t.ok(left > 100 && left < 1_000, `${left} records after the first step`)
-  t.deepEqual(await second.evaluate('start({ takeover }).then(() => chat(1))'), { ...stored, names: 1_201 })
-  t.ok(await second.evaluate('records()') as number < 40)
-  await wake(first)
-  await holds(first, "errors.includes('ERR_LOCKED')")
-  t.equal(await first.evaluate("chat(1).then(() => 'stored', () => 'refused')"), 'refused')
-  await second.close()
-  await first.reload()
-  t.equal(await first.evaluate('start().catch((error) => error.code)'), 'ERR_JOURNAL')
-  await first.goto(`${origin}/today`)
-  t.deepEqual(await first.evaluate('start().then(() => chat(0))'), { ...stored, names: 1_201 })
+  t.deepEqual(await tab.evaluate('start({ takeover }).then(() => chat(1))'), await chatOf(tab, 1_201))
+  t.ok(await tab.evaluate('records()') as number < 40)
+  await tab.reload()
+  t.deepEqual(await tab.evaluate('start().then(() => chat(0))'), await chatOf(tab, 1_201))
 })
 
 test('opens a room of 0.5.0 that has no space to be packed, and drops a room when the quota is used up', { skip }, async (t) => {
-  const [origin, browser] = await Promise.all([originOf(t), browserOf(t, 'chromium')])
-  const tab = await tabAt(browser, `${origin}/old`)
-  await (await tab.createCDPSession()).send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 2_000_000 })
-  await tab.evaluate("start().then(() => rooms.open('small')).then(() => rooms.open('spare')).then(() => {})")
-  await holds(tab, 'chat(10, 5000).then(() => navigator.storage.estimate()).then(({ usage }) => usage > 1.3e6)')
-  const stored = await tab.evaluate('chat(0)')
-  await tab.evaluate('rooms.close()')
+  const { tab } = await tabWith(t, 'page-long-posts', 2_000_000)
+  const stored = await chatOf(tab, 200)
   // The page now trusts Chromium's estimate, which is too high. So a step of the packing fails.
   await tab.evaluateOnNewDocument("Object.defineProperty(navigator, 'userAgent', { value: 'other' })")
-  await tab.goto(`${origin}/today`)
   for (const visit of ['first', 'second']) {
     await tab.reload()
     t.deepEqual(await tab.evaluate('start().then(() => chat(0))'), stored, `${visit} visit`)
@@ -111,28 +108,21 @@ test('opens a room of 0.5.0 that has no space to be packed, and drops a room whe
 })
 
 test('keeps a room of 0.5.0 writable when little space is free, and packs it when much is', { skip }, async (t) => {
-  const [origin, browser] = await Promise.all([originOf(t), browserOf(t, 'chromium')])
-  const tab = await tabAt(browser, `${origin}/old`)
-  const session = await tab.createCDPSession()
-  const usage = async (): Promise<number> => (await session.send('Storage.getUsageAndQuota', { origin })).usage
-  await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 2_000_000 })
-  await tab.evaluate('start()')
-  while (await usage() < 1.5e6) await tab.evaluate('chat(10, 5000)')
-  await tab.evaluate('rooms.close()')
+  const { tab, usage, setQuota } = await tabWith(t, 'page-long-posts', 1_850_000)
   const before = await usage()
   const visit = async (): Promise<unknown> => {
-    await tab.goto(`${origin}/today`)
+    await tab.reload()
     return tab.evaluate('start().then(() => chat(1)).then(() => rooms.close()).then(() => errors, (error) => [error.code])')
   }
   for (const count of [1, 2, 3]) t.deepEqual(await visit(), [], `visit ${count}`)
   const grown = await usage() - before
   t.ok(grown < 150_000, `${grown} bytes more`)
-  await session.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 100_000_000 })
+  await setQuota(100_000_000)
   t.deepEqual([await visit(), await tab.evaluate("records('loose')")], [[], 0], 'is packed')
   t.ok(await usage() < 10_000_000, 'the checks for space have stored nothing')
 })
 
-test('stores nothing of a write whose record exceeds the quota in Firefox', { skip: skipFirefox || lack(why) }, async (t) => {
+test('stores nothing of a write whose record exceeds the quota in Firefox', { skip: skipFirefox }, async (t) => {
   const kilobytes = { 'dom.quotaManager.temporaryStorage.fixedLimit': 1_024 }
   const [origin, browser] = await Promise.all([originOf(t), browserOf(t, 'firefox', kilobytes)])
   const tab = await tabAt(browser, `${origin}/today`)

@@ -6,14 +6,12 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
-import type { CarryOptions, gossip } from '../../../lib/entries/secret-stack.js'
+import type { CarryOptions } from '../../../lib/entries/secret-stack.js'
 import { windowBytes } from '../../../lib/adapters/secret-stack/flow-control-window.js'
 import { createSecret, openGroup, pubOptions } from '../../../lib/entries/private.js'
 import { createRooms, type GivenRoomLimits, type RoomOptions } from '../../../lib/entries/rooms.js'
-import { lack } from '../../support/lack.js'
 import { until } from '../../support/nodes.js'
-import { openRelease, type Project } from '../../support/released.js'
-import { bare, dial, folder, net, relayTo, skip, ssb, started, tell, type Opened } from './support.js'
+import { bare, dial, folder, net, relayTo, skip, ssb, started, type Opened } from './support.js'
 
 type Rooms = Awaited<ReturnType<typeof createRooms>>
 type Carrier = Opened & { rooms: Rooms; errors: string[] }
@@ -191,25 +189,17 @@ test('carries a private group through a pub that cannot read it, and between its
   t.equal(there.register('post/59').value, here.register('post/59').value)
 })
 
-const { project, why } = openRelease('0.4.0')
-
-test(
-  'names a peer of 0.4.0, of another net or without the plugin, and asks it no more',
-  { skip: skip || lack(why) },
-  async (t) => {
-    const old = await bare(t, {}, {}, (await (project as Project).load<{ gossip: typeof gossip }>('./secret-stack')).gossip)
-    const other = await carrying(await bare(t, {}, { net: 'dinner' }), { allow: true })
-    const plain = await started(t, ssb.bare([], { keys: ssb.generate() }))
-    const ann = await carrying(await bare(t), { want: true })
-    for (const { store } of [ann, other]) store.on('error', () => {})
-    await add(ann, 'lunch', 1)
-    await Promise.all([dial(old, ann), dial(ann, other), dial(ann, plain)])
-    await until('all three were named', () => ann.errors.length === 3)
-    await tell(ann, 'Soup?', old)
-    t.deepEqual([old, other, plain].map(({ id }) => ann.errors.filter((error) => error.includes(id)).length), [1, 1, 1])
-    t.deepEqual([streamsOf(ann), ann.rooms.pending(), other.rooms.names()], ['0', [], []])
-  }
-)
+test('names a peer of another net or without the plugin, and asks it no more', { skip }, async (t) => {
+  const other = await carrying(await bare(t, {}, { net: 'dinner' }), { allow: true })
+  const plain = await started(t, ssb.bare([], { keys: ssb.generate() }))
+  const ann = await carrying(await bare(t), { want: true })
+  for (const { store } of [ann, other]) store.on('error', () => {})
+  await add(ann, 'lunch', 1)
+  await Promise.all([dial(ann, other), dial(ann, plain)])
+  await until('both were named', () => ann.errors.length === 2)
+  t.deepEqual([other, plain].map(({ id }) => ann.errors.filter((error) => error.includes(id)).length), [1, 1])
+  t.deepEqual([streamsOf(ann), ann.rooms.pending(), other.rooms.names()], ['0', [], []])
+})
 
 test('keeps an idle connection open when only rooms use it', { skip }, async (t) => {
   const start = (authorize: () => boolean): Promise<Opened> =>

@@ -1,5 +1,5 @@
 /**
- * Tests the plugin in the real secret-stack, also beside the plugin of 0.4.0.
+ * Tests the plugin in the real secret-stack, also beside the plugin of 0.17.0.
  */
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -12,9 +12,11 @@ import { lack } from '../../support/lack.js'
 import { until } from '../../support/nodes.js'
 import { openRelease, type Project } from '../../support/released.js'
 import { codeOf } from '../../support/thrown.js'
+import { dumpsOf, restoreFolder } from '../dumps/dumps.js'
+import type { PluginFolder } from '../dumps/servers.js'
 import { bare, dial, folder, net, relayTo, skip, ssb, started, statusAt, tell } from './support.js'
 
-const { project, why } = openRelease('0.4.0')
+const { project, why } = openRelease('0.17.0')
 const skipOld = skip || lack(why)
 
 async function oldGossip(): Promise<typeof gossip> {
@@ -79,7 +81,7 @@ test('says what is missing when the plugin cannot open its store', { skip }, asy
 })
 
 for (const old of ['neither', 'the dialler', 'the other']) {
-  const title = `replicates again on the same connection after a long pause when ${old} has the plugin of 0.4.0`
+  const title = `replicates again on the same connection after a long pause when ${old} has the plugin of 0.17.0`
   test(title, { skip: skipOld }, async (t) => {
     const make = await oldGossip()
     const config = { timers: {}, version: old === 'neither' ? 8 : 6 }
@@ -115,40 +117,38 @@ for (const version of [6, 8]) {
     t.equal(bob.peers[ann.id]?.length, 1)
   })
 
-  test(`replicates again in secret-stack ${version} when a stall outlasts the calls of both ends`, { skip }, async (t) => {
+  test(`replicates again in secret-stack ${version} when a stall outlasts the dialler's call`, { skip }, async (t) => {
     const [ann, bob] = await Promise.all([bare(t, { timers: {}, version }, options), bare(t, { timers: {}, version }, options)])
     const { address, sockets } = await relayTo(t, bob.getAddress('device'))
     const rpc = await promisify(ann.connect)(address)
     await tell(ann, 'before', bob)
-    const unanswered = new Set<unknown>()
-    for (const { store } of [ann, bob]) store.on('error', (error) => codeOf(error) === 'ERR_HELLO' && unanswered.add(store))
+    let isUnanswered = false
+    ann.store.on('error', (error) => isUnanswered ||= codeOf(error) === 'ERR_HELLO')
+    bob.store.on('error', () => {})
     for (const socket of sockets) socket.cork()
-    await until('both ends had called in vain', () => unanswered.size === 2)
+    await until('the dialler had called in vain', () => isUnanswered)
     for (const socket of sockets) socket.uncork()
     await Promise.all([tell(ann, 'after', bob), tell(bob, 'after', ann)])
     t.equal(rpc.closed, false)
   })
 }
 
-test('keeps a folder of 0.4.0 for its identity, and starts with a replaced secret', { skip: skipOld }, async (t) => {
-  const [first, restored] = [ssb.generate(), ssb.generate()]
-  const journal = join(folder, 'replaced')
-  const friend = await bare(t)
-  await tell(friend, 'friend')
-  const visit = async (keys: SsbKeys, status: string, make = gossip): Promise<unknown[]> => {
-    const peer = await bare(t, { keys }, { journal }, make)
-    const found = [first, restored, friend].map((one) => statusAt(peer, one))
-    await tell(peer, status)
-    if (status === 'one') await Promise.all([dial(peer, friend), tell(friend, 'friend', peer)])
-    await peer.stop()
-    return found
-  }
-  await visit(first, 'one', await oldGossip())
-  t.deepEqual(await visit(restored, 'two'), [undefined, undefined, undefined])
-  t.deepEqual(await visit(first, 'three'), ['one', undefined, 'friend'])
-  t.deepEqual(await visit(restored, 'four'), [undefined, 'two', undefined])
-  t.deepEqual(await visit(first, 'five', await oldGossip()), ['three', undefined, 'friend'])
-})
+for (const [version, dump] of dumpsOf<PluginFolder>('secret-stack')) {
+  test(`keeps a folder of ${version} for its identity, and starts with a replaced secret`, { skip: skipOld }, async (t) => {
+    const [{ keys: first, friend }, restored, journal] = [dump, ssb.generate(), restoreFolder(dump.folder)]
+    const visit = async (keys: SsbKeys, status: string, make = gossip): Promise<unknown[]> => {
+      const peer = await bare(t, { keys }, { journal }, make)
+      const found = [first, restored, friend].map((one) => statusAt(peer, one))
+      await tell(peer, status)
+      await peer.stop()
+      return found
+    }
+    t.deepEqual(await visit(restored, 'two'), [undefined, undefined, undefined])
+    t.deepEqual(await visit(first, 'three'), ['one', undefined, 'friend'])
+    t.deepEqual(await visit(restored, 'four'), [undefined, 'two', undefined])
+    t.deepEqual(await visit(first, 'five', await oldGossip()), ['three', undefined, 'friend'])
+  })
+}
 
 test('signs with keys that ssb-keys made for another format of feeds', { skip }, async (t) => {
   const [ann, bob] = await Promise.all([bare(t, { keys: ssb.generate('ed25519', undefined, 'buttwoo-v1') }), bare(t)])

@@ -202,11 +202,11 @@ const sorts: Record<string, (t: Test, codec: string, other: Version) => Promise<
 }
 
 const today: Version = { main, groups, rooms, signing }
-const release = openRelease('0.8.0')
+const release = openRelease('0.17.0')
 
 for (const [sort, changedBy] of Object.entries(sorts)) {
-  for (const [version, project] of [['today', null], ['0.8.0', release.project]] as const) {
-    const options = { ...slow, skip: skip || (version === '0.8.0' && lack(release.why)) }
+  for (const [version, project] of [['today', null], ['0.17.0', release.project]] as const) {
+    const options = { ...slow, skip: skip || (version === '0.17.0' && lack(release.why)) }
     test(
       `keeps all names and values of ${sort} in every codec when the reader is of ${version} (SEED=${seed})`,
       options,
@@ -232,25 +232,3 @@ test('packs no frame when its text is ordinary, or the codec is JSON', { skip },
   t.equal(await isPacked('cbor-x', '\ud83d'), true)
   t.equal(await isPacked('doubleline', '\ud83d'), false)
 })
-
-const old = openRelease('0.3.0')
-
-test(
-  'delivers through JSON, and else names the codec, when the reader is too old to unpack',
-  { skip: skip || lack(old.why) },
-  async (t) => {
-    const { createStore } = await (old.project as Project).load<typeof main>('.')
-    const outcomeOf = async (codec: string): Promise<string> => {
-      const [writer, reader] = [main.createStore({ host: 'writer' }), createStore({ host: 'reader' })]
-      let error: Error | null = null
-      join(codec, writer.createStream({ onEnd() {} }), reader.createStream({ onEnd: (end) => void (error = end) }))
-      writer.register('post').write('\ud83d')
-      await until('the reader has the post, or an error', () => error !== null || reader.register('post').value !== undefined)
-      const outcome = String(error ?? reader.register('post').value)
-      await Promise.all([writer.close(), reader.close()])
-      return outcome
-    }
-    t.equal(await outcomeOf('pull-json-doubleline'), '\ud83d')
-    t.match(await outcomeOf('cbor-x'), /codec/)
-  }
-)

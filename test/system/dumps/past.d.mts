@@ -1,0 +1,2 @@
+export const backMs: number
+export const setBack: string
