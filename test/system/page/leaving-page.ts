@@ -16,6 +16,7 @@ type PageStore = Pick<Store, 'register' | 'names'>
 
 /** The transactions that have ended, and whose journal has not heard of it; null while it hears at once. */
 let held: Transaction[] | null = null
+let hasStored = false
 
 const { transaction } = IDBDatabase.prototype
 IDBDatabase.prototype.transaction = function(...args) {
@@ -23,7 +24,9 @@ IDBDatabase.prototype.transaction = function(...args) {
   // The index of rooms and the list of groups go on.
   const isOfStore = /kept$|\/.+/.test(begun.db.name)
   begun.addEventListener('complete', (event) => {
-    if (held === null || begun.mode !== 'readwrite' || !isOfStore) return
+    if (begun.mode !== 'readwrite' || !isOfStore) return
+    hasStored = true
+    if (held === null) return
     event.stopImmediatePropagation()
     held.push(begun)
   })
@@ -61,7 +64,8 @@ async function open(way: string, link: string): Promise<PageStore> {
  * the next transaction has ended. The journal never begins another.
  */
 async function writeDuringSync(store: PageStore, lastRow: string): Promise<void> {
-  await until(() => store.register('row/0').value !== undefined)
+  // The first transaction of `keepNode` only marks the new database. A batch can be waiting behind it, and lacks the note.
+  await until(() => hasStored && store.register('row/0').value !== undefined)
   const ended = held = [] as Transaction[]
   await until(() => store.register(lastRow).value !== undefined && ended.length > 0)
   store.register('note').write('Buy milk')
