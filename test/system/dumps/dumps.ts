@@ -1,6 +1,8 @@
 /**
  * Reads the dumps in test/release/samples/VERSION/dumps, which write.ts has written. A dump is JSON in
  * gzip. It holds folders, the storage of pages or a database, and what a test must know about them.
+ *
+ * Never change a dump. The history of this folder has the writers of those that only old releases have.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -15,10 +17,10 @@ const samples = fileURLToPath(new URL('../../release/samples', import.meta.url))
 /** A version of the package, and the folder of its examples. */
 export type Source = { version: string; project: Project; examples: string }
 
-/** Stores something with a release, and resolves with its dump. `since` and `until` are the first and last release that can. */
-export type Writer<Dump> = { since: string; until?: string; write(t: Test, source: Source): Promise<Dump> }
+/** Stores something with a release, and resolves with its dump. */
+export type Writer<Dump> = (t: Test, source: Source) => Promise<Dump>
 
-export const compareVersions = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
+const compareVersions = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
 
 export const fileOf = (version: string, name: string): string => join(samples, version, 'dumps', `${name}.json.gz`)
 

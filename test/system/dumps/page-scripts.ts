@@ -3,9 +3,9 @@
  * visits twice before its dump is taken, and page/stored.test.ts goes on with today's package.
  */
 
-/** Adds `count` posts to a store, deletes one of the first visit, and returns the numbers of visits and posts. Pages before 0.5.0 lack `store.set`. */
+/** Adds `count` posts to a store, deletes one of the first visit, and returns the numbers of visits and posts. */
 const add = `async function add(store, count) {
-  const [visits, posts] = [store.counter('visits'), store.set?.('posts') ?? store.use(set, 'posts')]
+  const [visits, posts] = [store.counter('visits'), store.set('posts')]
   visits.increment()
   for (let i = 0; i < count; i += 1) posts.add(visits.value + '/' + i)
   posts.delete('1/' + visits.value)
@@ -21,16 +21,14 @@ globalThis.visit = async () => {
   return { isSameHost: store.host === (localStorage.host ??= store.host), values: await add(store, 300) }
 }`
 
-/** Before 0.8.0, the page opens the journal itself. */
-export const keptNode = `import * as browser from 'pull-gossip/browser'
+export const keptNode = `import { keepNode } from 'pull-gossip/browser'
 import { set } from 'pull-gossip/kinds'
 import { createKeys, signed } from 'pull-gossip/signed'
 ${add}
 globalThis.visit = async () => {
   const keys = JSON.parse(localStorage.keys ??= JSON.stringify(await createKeys()))
   const options = { signed: await signed({ keys, follow: [] }), net: 'club', connect: '/gossip', kinds: [set] }
-  const { keepNode, createNode, openJournal } = { ...browser }
-  const tab = keepNode?.('club', () => options) ?? { value: createNode({ ...options, journal: await openJournal('club') }) }
+  const tab = keepNode('club', () => options)
   while (tab.value === null) await new Promise((resolve) => setTimeout(resolve, 5))
   return add(tab.value.store, 10)
 }`
@@ -59,13 +57,12 @@ globalThis.visit = async () => {
   return { values, isSameLink: link.endsWith(localStorage.secret), logout }
 }`
 
-/** The clients of 0.3.0 cannot write sets. */
 export const client = `import { createClient } from 'pull-gossip/client'
 globalThis.client = createClient({ keep: 'ann' })
 globalThis.visit = async () => {
   const visits = localStorage.visits = Number(localStorage.visits ?? 0) + 1
   client.counter('votes').increment(2)
   client.register('dish/' + visits).write({ name: 'soup' })
-  client.set?.('posts').add?.('post ' + visits)
+  client.set('posts').add('post ' + visits)
   await client.close()
 }`

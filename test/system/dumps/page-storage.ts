@@ -6,15 +6,6 @@ import type { Page } from 'playwright-core'
 /** The parts are JSON, in which bytes and keys are objects with the field `$type`. */
 export type Stored = { databases: unknown[]; local: unknown; session: unknown; caches: unknown[] }
 
-/**
- * A script that lets `dumpPage` read the keys that a page generates. The examples forbade the export
- * of their private keys, and `restoring` forbids it again.
- */
-export const exposeKeys = `{
-  const { generateKey } = SubtleCrypto.prototype
-  SubtleCrypto.prototype.generateKey = function (algorithm, _, usages) { return generateKey.call(this, algorithm, true, usages) }
-}`
-
 const common = `
   const resultOf = (request) => new Promise((resolve, reject) => {
     request.onsuccess = request.oncomplete = () => resolve(request.result)
@@ -31,7 +22,6 @@ const dumping = `(async () => {
   ${common}
   const encode = async (value) => {
     if (value instanceof Uint8Array) return { $type: 'bytes', base64: value.toBase64() }
-    if (value instanceof CryptoKey) return { $type: 'key', jwk: await crypto.subtle.exportKey('jwk', value) }
     return inside(value, encode)
   }
   const dump = { databases: [], local: { ...localStorage }, session: { ...sessionStorage }, caches: [] }
@@ -58,7 +48,10 @@ const dumping = `(async () => {
   return JSON.stringify(await encode(dump))
 })()`
 
-/** Returns an expression that restores a dump. The page must run no app. */
+/**
+ * Returns an expression that restores a dump. The page must run no app. Up to 0.8.0, example/friends stored
+ * a private key that could not be exported, so it is restored that way.
+ */
 export function restoring(stored: Stored): string {
   return `(async () => {
     ${common}

@@ -57,94 +57,79 @@ async function serve(t: Test, source: Source, tickets: string, journal: string):
   return { pub, ws }
 }
 
-const roomsDatabase: Writer<RoomsDatabase> = {
-  since: '0.6.0',
-  async write(_, { project }) {
-    const [url, expire] = [await newDatabase(), Date.now() + 2 * backMs]
-    const journal = (await project.load<typeof Postgres>('./postgres')).roomsInPostgres(url)
-    const rooms = await (await project.load<typeof Rooms>('./rooms')).createRooms({ host: 'pub', journal })
-    const store = await rooms.open('r')
-    store.counter('n').increment(5)
-    store.register('text').write('a\0ü😀', { expire })
-    store.register('expired').write(1, { expire: Date.now() + 3_600_000 })
-    for (const element of ['kept', 'removed']) store.set('s').add(element)
-    store.set('s').delete('removed')
-    store.register('gone').write(1)
-    store.delete({ kind: 'register', name: 'gone' })
-    await store.compact()
-    store.counter('n').increment(2)
-    for (const name of ['empty', 'dropped']) await (await rooms.open(name)).close()
-    await rooms.drop('dropped')
-    await rooms.close()
-    return { sql: await dumpDatabase(url), expire }
-  }
+const roomsDatabase: Writer<RoomsDatabase> = async (_, { project }) => {
+  const [url, expire] = [await newDatabase(), Date.now() + 2 * backMs]
+  const journal = (await project.load<typeof Postgres>('./postgres')).roomsInPostgres(url)
+  const rooms = await (await project.load<typeof Rooms>('./rooms')).createRooms({ host: 'pub', journal })
+  const store = await rooms.open('r')
+  store.counter('n').increment(5)
+  store.register('text').write('a\0ü😀', { expire })
+  store.register('expired').write(1, { expire: Date.now() + 3_600_000 })
+  for (const element of ['kept', 'removed']) store.set('s').add(element)
+  store.set('s').delete('removed')
+  store.register('gone').write(1)
+  store.delete({ kind: 'register', name: 'gone' })
+  await store.compact()
+  store.counter('n').increment(2)
+  for (const name of ['empty', 'dropped']) await (await rooms.open(name)).close()
+  await rooms.drop('dropped')
+  await rooms.close()
+  return { sql: await dumpDatabase(url), expire }
 }
 
-const pubDatabase: Writer<PubDatabase> = {
-  since: '0.6.0',
-  async write(t, source) {
-    const url = await newDatabase()
-    const command = async (...words: string[]): Promise<string> => {
-      const { code, out, err } = await node([programOf(source), ...words, '--journal', url], env)
-      if (code !== 0) throw new Error(err)
-      return out.trim()
-    }
-    const [kept, moved, fresh] = await Promise.all([newGroup(), newGroup(), newGroup()])
-    const token = await command('token', 'issue', 'Zoë', '--rooms-max', '2')
-    const withdrawn = await command('token', 'issue', 'eve')
-    await command('token', 'withdraw', 'eve')
-    const { pub, ws } = await serve(t, source, '', url)
-    await pub.says(/it serves /)
-    const requests = await requestsTo(t, ws, token)
-    for (const { group } of [kept, moved]) await requests.admit(group.ticket)
-    await requests.replace(moved.group.room, fresh.group.ticket, 'move')
-    const ann = await memberOf(t, 'ann', kept.group, ws)
-    ann.store.register('dish').write('soup')
-    await ann.connection.ready()
-    await ann.rooms.close()
-    pub.signal('SIGKILL')
-    await pub.end
-    return { sql: await dumpDatabase(url), token, withdrawn, secrets: [kept.secret, moved.secret, fresh.secret] }
+const pubDatabase: Writer<PubDatabase> = async (t, source) => {
+  const url = await newDatabase()
+  const command = async (...words: string[]): Promise<string> => {
+    const { code, out, err } = await node([programOf(source), ...words, '--journal', url], env)
+    if (code !== 0) throw new Error(err)
+    return out.trim()
   }
+  const [kept, moved, fresh] = await Promise.all([newGroup(), newGroup(), newGroup()])
+  const token = await command('token', 'issue', 'Zoë', '--rooms-max', '2')
+  const withdrawn = await command('token', 'issue', 'eve')
+  await command('token', 'withdraw', 'eve')
+  const { pub, ws } = await serve(t, source, '', url)
+  await pub.says(/it serves /)
+  const requests = await requestsTo(t, ws, token)
+  for (const { group } of [kept, moved]) await requests.admit(group.ticket)
+  await requests.replace(moved.group.room, fresh.group.ticket, 'move')
+  const ann = await memberOf(t, 'ann', kept.group, ws)
+  ann.store.register('dish').write('soup')
+  await ann.connection.ready()
+  await ann.rooms.close()
+  pub.signal('SIGKILL')
+  await pub.end
+  return { sql: await dumpDatabase(url), token, withdrawn, secrets: [kept.secret, moved.secret, fresh.secret] }
 }
 
-const pubFolder: Writer<PubFolder> = {
-  since: '0.5.0',
-  async write(t, source) {
-    const [{ secret, group }, folder] = [await newGroup(), scratchFolder()]
-    const { pub, ws } = await serve(t, source, group.ticket, folder)
-    const ann = await memberOf(t, 'ann', group, ws)
-    ann.store.counter('n').increment()
-    await ann.connection.ready()
-    await ann.rooms.close()
-    pub.signal('SIGTERM')
-    await pub.end
-    return { folder: dumpFolder(folder), secret }
-  }
+const pubFolder: Writer<PubFolder> = async (t, source) => {
+  const [{ secret, group }, folder] = [await newGroup(), scratchFolder()]
+  const { pub, ws } = await serve(t, source, group.ticket, folder)
+  const ann = await memberOf(t, 'ann', group, ws)
+  ann.store.counter('n').increment()
+  await ann.connection.ready()
+  await ann.rooms.close()
+  pub.signal('SIGTERM')
+  await pub.end
+  return { folder: dumpFolder(folder), secret }
 }
 
-const roomsFolder: Writer<Folder> = {
-  since: '0.5.0',
-  async write(_, { project }) {
-    const folder = scratchFolder()
-    const pub = await start(await load(project), 'pub', folder)
-    await Promise.all([visit(pub, 'ann'), pub.open('empty'), countOwn(pub)])
-    await pub.close()
-    return dumpFolder(folder)
-  }
+const roomsFolder: Writer<Folder> = async (_, { project }) => {
+  const folder = scratchFolder()
+  const pub = await start(await load(project), 'pub', folder)
+  await Promise.all([visit(pub, 'ann'), pub.open('empty'), countOwn(pub)])
+  await pub.close()
+  return dumpFolder(folder)
 }
 
-const pluginFolder: Writer<PluginFolder> = {
-  since: '0.4.0',
-  async write(t, { project }) {
-    const make = (await project.load<{ gossip: typeof gossip }>('./secret-stack')).gossip
-    const [keys, journal] = [ssb.generate(), scratchFolder()]
-    const [peer, friend] = [await bare(t, { keys }, { journal }, make), await bare(t, {}, {}, make)]
-    await tell(peer, 'one')
-    await Promise.all([dial(peer, friend), tell(friend, 'friend', peer)])
-    await peer.stop()
-    return { folder: dumpFolder(journal), keys, friend: { id: friend.id } }
-  }
+const pluginFolder: Writer<PluginFolder> = async (t, { project }) => {
+  const make = (await project.load<{ gossip: typeof gossip }>('./secret-stack')).gossip
+  const [keys, journal] = [ssb.generate(), scratchFolder()]
+  const [peer, friend] = [await bare(t, { keys }, { journal }, make), await bare(t, {}, {}, make)]
+  await tell(peer, 'one')
+  await Promise.all([dial(peer, friend), tell(friend, 'friend', peer)])
+  await peer.stop()
+  return { folder: dumpFolder(journal), keys, friend: { id: friend.id } }
 }
 
 export const serverWriters = {

@@ -13,7 +13,7 @@ import { gzipSync } from 'node:zlib'
 import test from 'tape'
 import { root } from '../../support/chromium.js'
 import { scratchFolder } from '../../support/scratch.js'
-import { compareVersions, fileOf, type Writer } from './dumps.js'
+import { fileOf, type Writer } from './dumps.js'
 import './past.mjs'
 
 // The modules below copy the environment for their child processes.
@@ -36,11 +36,10 @@ const project = new Project(scratchFolder(join(root, 'node_modules')))
 writeFileSync(join(project.folder, 'package.json'), '{}')
 for (const name of ['package.json', 'dist']) cpSync(join(checkout, name), project.path(name), { recursive: true })
 
-for (const [name, writer] of Object.entries(writers)) {
-  const isOfVersion = compareVersions(writer.since, version) <= 0 && compareVersions(version, writer.until ?? version) <= 0
-  if (!isOfVersion || (names.length > 0 && !names.includes(name))) continue
+for (const [name, write] of Object.entries(writers)) {
+  if (names.length > 0 && !names.includes(name)) continue
   test(`writes ${name} of ${version}`, async (t) => {
-    const dump = await writer.write(t, { version, project, examples: resolve(checkout, 'example') })
+    const dump = await write(t, { version, project, examples: resolve(checkout, 'example') })
     const [file, bytes] = [fileOf(version, name), gzipSync(JSON.stringify(dump), { level: 9 })]
     mkdirSync(dirname(file), { recursive: true })
     writeFileSync(file, bytes)
