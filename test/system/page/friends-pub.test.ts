@@ -4,35 +4,26 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { cpSync, rmSync, writeFileSync } from 'node:fs'
 import test, { type Test } from 'tape'
-import type { Store } from '../../../index.js'
+import { loginText } from '../../../lib/club/shared/login.js'
+import { PhotoRows } from '../../../lib/club/shared/photo-rows.js'
+import { startPub, type ClubPub, type ClubPubOptions, type Login } from '../../../lib/entries/club-server.js'
 import { createNode, type GossipNode } from '../../../lib/entries/node.js'
-import {
-  createKeys,
-  followGraph,
-  identityOf,
-  signBytes,
-  signed,
-  type SignBytesOptions,
-  type SsbKeys
-} from '../../../lib/entries/signed.js'
+import { createKeys, followGraph, identityOf, signBytes, signed, type SsbKeys } from '../../../lib/entries/signed.js'
 import { eventually } from '../../support/deadline.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { installed } from './example.js'
-import { load, memberIn, type Login } from './friends-pub.js'
+import { memberIn } from './friends-pub.js'
 import { operate, photosIn } from './friends.js'
 
-type Pub = { store: Store; invitationLink(): string; close(): Promise<void> }
-type Started = Pub & { folder: string; link: string; origin: string; port: string }
+type Started = ClubPub & { folder: string; link: string; origin: string; port: string }
 type Photo = { id: string; hash: string; size: number; bytes: Buffer<ArrayBuffer> }
-type Rows = { add(photo: Photo): void; delete(id: string): void; deleteAccount(): void }
-type Device = { keys: SsbKeys; login: Login; node: GossipNode; rows: Rows }
+type Device = { keys: SsbKeys; login: Login; node: GossipNode; rows: PhotoRows }
 
 const net = 'friends'
 const scratch = scratchFolder()
 
-async function start(t: Test, options: { folder?: string; [name: string]: unknown } = {}): Promise<Started> {
+async function start(t: Test, options: Partial<ClubPubOptions> = {}): Promise<Started> {
   const { folder = `${scratch}/${randomBytes(4).toString('hex')}` } = options
-  const { startPub } = await load<{ startPub: (options: object) => Promise<Pub> }>('pub/pub.js')
   const pub = await startPub({ net, port: 0, ...options, folder })
   t.teardown(() => pub.close())
   const link = pub.invitationLink()
@@ -55,7 +46,7 @@ function restore(backup: string, folder: string): void {
 /** Logs in, follows the pub, and syncs, as a page does. */
 async function device(t: Test, { link, port }: Started, given?: SsbKeys, limits = {}): Promise<Device> {
   const keys = given ?? await createKeys()
-  const login = await memberIn(link, keys)
+  const login = memberIn(link, keys)
   await login.json('/club/me')
   const graph = followGraph({ hops: 2 })
   const me = await signed({ keys, follow: graph })
@@ -63,7 +54,6 @@ async function device(t: Test, { link, port }: Started, given?: SsbKeys, limits 
   t.teardown(() => node.close())
   node.once('connect', (host) => graph.follow(identityOf(host)))
   await node.ready()
-  const { PhotoRows } = await load<{ PhotoRows: new(store: unknown, me: unknown) => Rows }>('shared/photo-rows.js')
   return { keys, login, node, rows: new PhotoRows(node.store, me) }
 }
 
@@ -82,7 +72,6 @@ const send = (url: string, body: unknown): Promise<Response> => fetch(url, { met
 test('takes a challenge once, for a minute, and only with the origin of its settings', async (t) => {
   const { origin, link } = await start(t)
   const [keys, other] = [await createKeys(), await createKeys()]
-  const { loginText } = await load<{ loginText: (...parts: string[]) => Omit<SignBytesOptions, 'keys'> }>('shared/login.js')
   async function signedLogin(signedOrigin = origin, signer = keys): Promise<object> {
     const challenge = await (await send(`${origin}/club/challenge`, { identity: keys.id })).json() as string
     const signature = await signBytes({ keys: signer, ...loginText(net, signedOrigin, challenge) })
@@ -102,11 +91,11 @@ test('takes a challenge once, for a minute, and only with the origin of its sett
   for (const body of [null, 7, { origin, challenge: {} }]) t.match(String(await tryOut(body)), /^40[01]$/)
 
   const [late, { now }] = [await signedLogin(), Date]
-  const member = await memberIn(link, keys)
+  const member = memberIn(link, keys)
   await member.json('/club/me')
   Date.now = () => now() + 60_001
   t.equal(await tryOut(late).finally(() => Date.now = now), 401, 'a challenge after a minute')
-  const wrong = await memberIn(link, keys, { origin: 'https://other.example', base: origin })
+  const wrong = memberIn(link, keys, { origin: 'https://other.example', base: origin })
   t.match(await wrong.json('/club/me').catch(String) as string, /"origin" \(--origin\)/)
 })
 
@@ -119,8 +108,8 @@ test('refuses strangers, and a member beyond membersMax', async (t) => {
   for (const path of ['/who', pathOf(ann.keys.id, photo)]) t.equal((await fetch(pub.origin + path)).status, 401)
   const keys = await createKeys()
   const { pass } = await ann.login.json<{ pass: string }>('/club/me')
-  t.equal(await upload(await memberIn(`${pub.origin}#invitation=wrong&pass=${pass}`, keys), photoOf()), 403)
-  t.match(await (await memberIn(pub.link, keys)).json('/who').catch(String) as string, /--members-max/)
+  t.equal(await upload(memberIn(`${pub.origin}#invitation=wrong&pass=${pass}`, keys), photoOf()), 403)
+  t.match(await memberIn(pub.link, keys).json('/who').catch(String) as string, /--members-max/)
   t.equal(await statusOf(ann.login.json('/club/operator/new-invitation', {})), 403, 'a member is no operator')
 
   ann.node.store.register(`${ann.keys.id}/name`).write('Ann')
@@ -219,7 +208,7 @@ test("ends a removed member's login and connection, and serves nothing of theirs
   t.equal(await statusOf(bob.login.json('/club/photos')), 410)
   t.equal(await statusOf(ann.login.fetch(pathOf(bob.keys.id, photo))), 404)
   t.deepEqual([photosIn(pub.folder), pub.store.names(bob.keys.id)], [[], []])
-  t.equal(await statusOf((await memberIn(pub.link, await createKeys())).json('/club/me')), 403, 'the old invitation has ended')
+  t.equal(await statusOf(memberIn(pub.link, await createKeys()).json('/club/me')), 403, 'the old invitation has ended')
   await pub.close()
   t.match(await run('members'), /No pub is running/)
 })

@@ -45,7 +45,7 @@ async function visitDemo(t: Test, url: string, stored?: Stored): Promise<Page> {
 async function reader(t: Test, url: string): Promise<{ id: string; store: Store }> {
   const keys = await createKeys()
   const { host, hash } = new URL(url)
-  if (hash !== '') await (await memberIn(url, keys)).json('/club/me')
+  if (hash !== '') await memberIn(url, keys).json('/club/me')
   const connect = `ws://${host}/gossip`
   const node = createNode({ signed: await signed({ keys, follow: 'all' }), net: 'friends', connect })
   t.teardown(() => node.close())
@@ -189,7 +189,8 @@ for (const [version, dump] of dumpsOf<Site<'ann'>>('example-demo')) {
     const ann = await visitDemo(t, url, dump.ann)
     for (let count = 0; count < 2; count += 1) {
       if (count > 0) await ann.reload()
-      await shows(ann, 'Ann Unsent ♥ 1', 'Dave [^;]*', carol, `${bob}2`)
+      // The demo's posts have fixed dates, which are later than the dump.
+      await shows(ann, 'Dave [^;]*', carol, `${bob}2`, 'Ann Unsent ♥ 1')
       await says(ann, 'Up to date')
       t.equal(await ann.locator('#problem').textContent(), '')
     }
