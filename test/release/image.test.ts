@@ -1,5 +1,5 @@
 /**
- * Holds that the built package keeps an image by default, and that every release opens such a folder
+ * Holds that the built package keeps an image by default, and that the released version opens such a folder
  * and syncs with its host.
  */
 import { copyFileSync, readdirSync } from 'node:fs'
@@ -11,7 +11,7 @@ import { createStore, link } from '../../index.js'
 import type * as Journals from '../../lib/entries/journal.js'
 import { openJournal } from '../../lib/entries/journal.js'
 import { lack } from '../support/lack.js'
-import { forEachRelease, isAtLeast, openToday } from '../support/released.js'
+import { forEachRelease, openToday } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'
 
 /** Unbundled code gets images only with a hash of its sources, which it reads from this global. */
@@ -46,13 +46,12 @@ forEachRelease('opens a folder with an image', (project, version) => {
     t.equal(downgraded.counter('n599').value, 1)
     await downgraded.close()
     const upgraded = await startIn(folder)
-    // A release with images has replaced today's by its own, which other code must not use.
-    const hasImages = isAtLeast(version, '0.9.0')
-    t.match(upgraded.start, hasImages ? /without an image.*version/ : /starts from an image/)
+    // The release has replaced today's image by its own, which other code must not use.
+    t.match(upgraded.start, /without an image.*version/)
     t.equal(upgraded.store.counter('n0').value, 3)
     await upgraded.store.close()
 
-    // Every release rewrites a copied journal at its first write.
+    // The release rewrites a copied journal at its first write.
     const copy = scratchFolder()
     for (const name of ['journal', 'journal.image']) copyFileSync(join(folder, name), join(copy, name))
     useSources(version)
@@ -61,7 +60,7 @@ forEachRelease('opens a folder with an image', (project, version) => {
     await compacting.close()
     t.ok(readdirSync(copy).includes('journal.image'), 'the image stays behind')
     const last = await startIn(copy)
-    t.match(last.start, hasImages ? /without an image.*version/ : /without an image.*compacted or replaced/)
+    t.match(last.start, /without an image.*version/)
     t.equal(last.store.counter('n0').value, 4)
     await last.store.close()
   })

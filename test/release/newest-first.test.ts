@@ -1,6 +1,5 @@
 /**
- * The option `newestFirst` beside hosts of 0.6.0, which do not know it, and beside hosts of 0.10.0,
- * which ask for it but let no new change overtake.
+ * The option `newestFirst` beside hosts of the released version.
  */
 import test from 'tape'
 import * as Main from '../../index.js'
@@ -10,13 +9,7 @@ import { Chance } from '../../lib/sim/chance.js'
 import { net, person } from '../signed/hosts.js'
 import { seedsOf, toldOf } from '../sim/seeds.js'
 import { Clock } from '../support/clock.js'
-import { lack } from '../support/lack.js'
-import { openRelease } from '../support/released.js'
-
-const releases = [
-  { ...openRelease('0.6.0'), options: {} },
-  { ...openRelease('0.10.0'), options: { newestFirst: true } }
-]
+import { forEachRelease } from '../support/released.js'
 
 type Create = (host: string, options: Partial<Omit<StoreOptions, 'host'>>) => Promise<Store>
 
@@ -52,9 +45,9 @@ async function history(seed: number, old: Create, today: Create): Promise<string
   const clock = new Clock()
   const chance = new Chance(seed)
   const options = { time: clock, now: clock.date, audit: false, limits: { batchBytes: 512 } }
-  const hub = await old('hub', options)
+  const hub = await old('hub', { ...options, newestFirst: seed % 2 === 0 })
   const others = await Promise.all(['a', 'b', 'c'].map((host) => today(host, { ...options, newestFirst: true })))
-  others.push(await old('old', options))
+  others.push(await old('old', { ...options, newestFirst: true }))
   const stores = [hub, ...others].map((store) => store.on('error', () => {}))
   let count = 0
   const write = (store: Store): void => {
@@ -73,19 +66,13 @@ async function history(seed: number, old: Create, today: Create): Promise<string
   return stores.filter((store) => !isWhole(store)).map(({ host }) => `${host} lacks writes`)
 }
 
-for (const { version, project, why, options } of releases) {
+forEachRelease('newest first beside hosts', (project, version) => {
   for (const [sort, creatorOf] of Object.entries({ plain: plainStores, signed: signedStores })) {
-    test(
-      `loses nothing when ${sort} hosts of ${version} relay parts of catch-ups`,
-      { skip: why !== null && lack(why) },
-      async (t) => {
-        if (project === null) return
-        const create = creatorOf(await project.load<typeof Main>('.'), await project.load<typeof Signing>('./signed'))
-        const old: Create = (host, more) => create(host, { ...more, ...options })
-        const seeds = seedsOf(30, 2)
-        t.comment(toldOf(seeds))
-        for (const seed of seeds) t.deepEqual(await history(seed, old, creatorOf(Main, Signing)), [], `seed ${seed}`)
-      }
-    )
+    test(`loses nothing when ${sort} hosts of ${version} relay parts of catch-ups`, async (t) => {
+      const old = creatorOf(await project.load<typeof Main>('.'), await project.load<typeof Signing>('./signed'))
+      const seeds = seedsOf(10, 2)
+      t.comment(toldOf(seeds))
+      for (const seed of seeds) t.deepEqual(await history(seed, old, creatorOf(Main, Signing)), [], `seed ${seed}`)
+    })
   }
-}
+})

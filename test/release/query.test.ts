@@ -1,5 +1,5 @@
 /**
- * Lists and queries between today's clients and servers, and those of 0.3.0.
+ * Lists and queries between today's clients and servers, and those of the released version.
  */
 import test from 'tape'
 import WebSocket from 'ws'
@@ -8,9 +8,8 @@ import * as nodes from '../../lib/entries/node.js'
 import { forEachRelease } from '../support/released.js'
 
 forEachRelease('queries of clients', (project, version) => {
-  if (version !== '0.3.0') return
   for (const old of ['client', 'server']) {
-    test(`keeps lists working when the ${old} runs ${version}`, async (t) => {
+    test(`keeps lists and queries working when the ${old} runs ${version}`, async (t) => {
       const { createNode } = old === 'server' ? await project.load<typeof nodes>('./node') : nodes
       const { createClient } = old === 'client' ? await project.load<typeof clients>('./client') : clients
       const node = createNode({ host: 'site', listen: 'ws://127.0.0.1:0/gossip' })
@@ -22,10 +21,11 @@ forEachRelease('queries of clients', (project, version) => {
       for (const list of [cut, whole]) list.subscribe(() => {})
       await client.ready()
       t.deepEqual([cut.value, whole.value.length], [[['chat/b', 'b'], ['chat/c', 'c']], 3])
-      if (old === 'client') return
       t.deepEqual([cut.more, whole.more], [true, false])
-      const code = await client.query({ kind: 'register' }).ready().catch((error: { code: string }) => error.code)
-      t.deepEqual([code, client.coherent], ['ERR_VERSION', true])
+      const query = client.query({ kind: 'register' })
+      query.subscribe(() => {})
+      await query.ready()
+      t.deepEqual([query.value.rows.length, client.coherent], [3, true])
     })
   }
 })

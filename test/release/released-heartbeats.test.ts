@@ -1,13 +1,11 @@
 /**
- * Connects idle rooms with those of released versions, over slow links.
+ * Connects idle rooms with those of the released version, over slow links.
  */
 import test from 'tape'
 import { minute, World } from '../rooms/world.js'
-import { forEachRelease, isAtLeast } from '../support/released.js'
+import { forEachRelease } from '../support/released.js'
 
 forEachRelease('heartbeats of rooms', (project, version) => {
-  if (!isAtLeast(version, '0.5.0')) return
-
   for (const old of ['ann', 'pub']) {
     test(`stays coherent at both ends when ${old} is of ${version}, and a round trip takes up to 9 s`, async (t) => {
       const { createRooms } = await project.load<typeof import('../../lib/entries/rooms.js')>('./rooms')

@@ -1,8 +1,8 @@
 /**
- * Compares today's program with the released ones: flags and their environment variables, output and exit codes of commands, HTTP routes and metrics.
+ * Compares today's program with the released one: flags and their environment variables, output and exit codes of commands, HTTP routes and metrics.
  * program-released.json has the answers of the latest release, which contain those of all earlier ones. To record them:
  *
- *     RELEASED=<version> node --import tsx test/release/released-program.test.ts
+ *     RECORD=1 node --import tsx test/release/released-program.test.ts
  */
 import { spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -11,7 +11,7 @@ import test, { type Test } from 'tape'
 import { program } from '../support/built.js'
 import { deadlineMs, eventually } from '../support/deadline.js'
 import { freePort } from '../support/loopback.js'
-import { openRelease, versions, type Ran } from '../support/released.js'
+import { openRelease, releasedVersion, type Ran } from '../support/released.js'
 import { inThread } from '../support/thread.js'
 import { scratchFolder } from '../support/scratch.js'
 
@@ -102,7 +102,7 @@ const requests: Request[] = [
   ['GET', '/counters/a%2Fb']
 ]
 
-/** What 0.2.0 and 0.3.0 added. It is asked later, so that it does not change the earlier answers. */
+/** These are asked later, so that they do not change the earlier answers. */
 const newer = {
   commands: `
 budget grant ann 10
@@ -363,10 +363,9 @@ async function ask(t: Test, path: string): Promise<Said> {
   return said
 }
 
-// Only the latest release can be recorded, because earlier ones lack the newer commands.
-for (const version of versions.slice(-1).filter((one) => one === process.env['RELEASED'])) {
-  test(`records the answers of the program of ${version}, which contain the earlier ones`, async (t) => {
-    const { project, why } = openRelease(version)
+if (process.env['RECORD'] === '1') {
+  test(`records the answers of the program of ${releasedVersion}, which contain the earlier ones`, async (t) => {
+    const { project, why } = openRelease(releasedVersion)
     if (project === null) return t.fail(why)
     const said = await ask(t, project.path('dist/cli/pull-gossip.js'))
     compare(t, recorded(), said)
@@ -402,6 +401,6 @@ function compare(t: Test, before: Said, now: Said): void {
   )
 }
 
-test('the program has each flag, answer, exit code and metric that a released one has', async (t) => {
+test('the program has each flag, answer, exit code and metric that the released one has', async (t) => {
   compare(t, recorded(), await ask(t, program))
 })

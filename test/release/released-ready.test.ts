@@ -1,5 +1,5 @@
 /**
- * Awaits `ready()` of today's store, whose peer is of a released version.
+ * Awaits `ready()` of today's store, whose peer is of the released version.
  */
 import test from 'tape'
 import { createStore } from '../../index.js'

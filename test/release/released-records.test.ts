@@ -1,5 +1,5 @@
 /**
- * Tests records in the packed package, and through hosts of released versions, which know only their registers.
+ * Tests records in the packed package, and through a relay of the released version.
  */
 import test from 'tape'
 import { records } from '../../lib/entries/records.js'

@@ -1,6 +1,5 @@
 /**
- * Runs today's hosts and released ones in one network with cycles. Released hosts ignore the field
- * `e` of a `have`, and never send it.
+ * Runs today's hosts and released ones in one network with cycles.
  */
 import test from 'tape'
 import * as today from '../../index.js'

@@ -1,5 +1,5 @@
 /**
- * Renews the journal of each released version. Its hosts, journals and exports must then be refused,
+ * Renews the journal of the released version. Its hosts, journals and exports must then be refused,
  * and it must refuse those of the renewed network.
  */
 import test from 'tape'
@@ -8,7 +8,7 @@ import type { Store } from '../../index.js'
 import type * as Journals from '../../lib/entries/journal.js'
 import { renew } from '../../lib/entries/journal.js'
 import { close, exportOf, filesOf, placeOf, valuesOf, withHost } from '../journal/renew/folders.js'
-import { forEachRelease, isAtLeast } from '../support/released.js'
+import { forEachRelease } from '../support/released.js'
 import { join } from '../support/stores.js'
 
 /** Joins two stores, and resolves with the errors that end their sessions. */
@@ -41,9 +41,7 @@ forEachRelease('renews a journal', (project, version) => {
           await stale.importFrom([backup])
           const [ours = '', theirs = ''] = await meet(store, stale)
           t.match(ours, /^ERR_NET/)
-          const named = new RegExp(`^ERR_NET.*generation ${generation}`)
-          const withoutGenerations = its !== net ? /^ERR_BYE/ : net?.length === 64 ? /^ERR_FRAME/ : named
-          t.match(theirs, isAtLeast(version, '0.5.0') ? named : withoutGenerations)
+          t.match(theirs, new RegExp(`^ERR_NET.*generation ${generation}`))
           t.match(await stale.importFrom([await exportOf(store)]).then(String, String), /ERR_IMPORT/)
           t.deepEqual(valuesOf(stale), values)
           await stale.close()

@@ -1,34 +1,33 @@
 /**
- * Tests that the client of 0.4.0 works at `rooms.accept`, and that only `accept` loads the clients' server.
+ * Tests that the released client works at `rooms.accept`, and that only `accept` loads the clients' server.
  */
 import { build } from 'esbuild'
 import test from 'tape'
 import type { createClient } from '../../lib/entries/client.js'
 import { root } from '../docs/pages.js'
 import { Site } from '../rooms/tenants.js'
-import { lack } from '../support/lack.js'
 import { until } from '../support/nodes.js'
-import { openRelease, type Project } from '../support/released.js'
+import { forEachRelease } from '../support/released.js'
 
-const { project, why } = openRelease('0.4.0')
-
-test('counts the write of a client of 0.4.0 once when the rooms restart before its answer', { skip: lack(why) }, async (t) => {
-  const old = await (project as Project).load<{ createClient: typeof createClient }>('./client')
-  const site = await Site.open(t)
-  const client = site.client('a', old.createClient)
-  client.on('unsure', () => t.fail('a write became unsure'))
-  await client.ready()
-  site.isMute = true
-  client.counter('n').increment()
-  await new Promise((resolve) => site.rooms.on('change', resolve))
-  await site.rooms.close()
-  await site.start()
-  site.isMute = false
-  client.counter('n').subscribe(() => {})
-  client.counter('n').increment(10)
-  await client.settled()
-  await until('the client had the count', () => client.counter('n').value === 11)
-  t.equal(await site.count('a'), 11)
+forEachRelease('rooms with a client', (project, version) => {
+  test(`counts the write of a client of ${version} once when the rooms restart before its answer`, async (t) => {
+    const old = await project.load<{ createClient: typeof createClient }>('./client')
+    const site = await Site.open(t)
+    const client = site.client('a', old.createClient)
+    client.on('unsure', () => t.fail('a write became unsure'))
+    await client.ready()
+    site.isMute = true
+    client.counter('n').increment()
+    await new Promise((resolve) => site.rooms.on('change', resolve))
+    await site.rooms.close()
+    await site.start()
+    site.isMute = false
+    client.counter('n').subscribe(() => {})
+    client.counter('n').increment(10)
+    await client.settled()
+    await until('the client had the count', () => client.counter('n').value === 11)
+    t.equal(await site.count('a'), 11)
+  })
 })
 
 /** Returns the files that importing an entry loads at once. */

@@ -1,26 +1,23 @@
 /**
- * Upgrades a running fleet of each released version to today's, host by host and under writes, and downgrades it the same way. Commands of one version
+ * Upgrades a running fleet of the released version to today's, host by host and under writes, and downgrades it the same way. Commands of one version
  * ask hosts of the other.
  */
-import { appendFileSync, existsSync, renameSync } from 'node:fs'
+import { once } from 'node:events'
+import { appendFileSync, renameSync } from 'node:fs'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import test from 'tape'
 import { env, program, run } from '../support/built.js'
 import { scratchFolder } from '../support/scratch.js'
 import { freePorts, Replica } from '../support/fleet.js'
-import { lack } from '../support/lack.js'
-import { node, openRelease, versions } from '../support/released.js'
+import { forEachRelease, node } from '../support/released.js'
 import { Process, until } from '../support/processes.js'
 
-const releases = versions.map(openRelease).map(({ version, project, why }) => ({
-  version,
-  old: project?.path('dist/cli/pull-gossip.js') ?? '',
-  skip: lack(why)
-}))
+forEachRelease('an upgrade', (project, version) => {
+  const old = project.path('dist/cli/pull-gossip.js')
 
-for (const { version, old, skip } of releases)
-  test(`a fleet keeps exact counts when it is upgraded from ${version} and downgraded, host by host`, { skip }, async (t) => {
-    t.ok(existsSync(old), 'the released program')
+  test(`a fleet keeps exact counts when it is upgraded from ${version} and downgraded, host by host`, async (t) => {
     const ports = await freePorts(6)
     const [tcp, http] = [ports.slice(0, 3).map((port) => `tcp://127.0.0.1:${port}`), ports.slice(3)]
     const folder = scratchFolder()
@@ -64,8 +61,7 @@ for (const { version, old, skip } of releases)
     for (const replica of fleet) t.equal(await replica.end('SIGTERM'), 0)
   })
 
-for (const { version, old, skip } of releases)
-  test(`each line of a rotating log is counted once when ${version} and today's version take turns`, { skip }, async (t) => {
+  test(`each line of a rotating log is counted once when ${version} and today's version take turns`, async (t) => {
     const folder = scratchFolder()
     const log = join(folder, 'app.log')
     let lines = 0
@@ -98,20 +94,23 @@ for (const { version, old, skip } of releases)
       t.deepEqual(await counting.end(), { code: 0, signal: null })
     }
   })
+})
 
-for (const { version, old, skip } of releases.slice(0, 1))
-  test(`a command says that the host is older when a host of ${version} does not know the request`, { skip }, async (t) => {
-    const before = new Process(t, [process.execPath, old, 'host', '--host', 'before'], env)
-    await before.says(/its socket is/)
-    for (const command of ['budget grant ann 10', 'window add hits', 'counter incr calls --once jobs/1']) {
-      const { code, out, err } = await run([...command.split(' '), '--host', 'before'])
-      t.deepEqual([code, out], [1, ''], command)
-      t.match(err, /the host refused: .* The host runs an older version, .* restart the host/)
-    }
-    const { err } = await run(['counter', 'incr', 'calls', String(2 ** 53 - 1), '--host', 'before'])
-    t.equal(err, '')
-    t.notOk(
-      /older version/.test((await run(['counter', 'incr', 'calls', '--host', 'before'])).err),
-      'what every version refuses has a reason of its own'
+test('advises a restart when a host of another version refuses a request, unless the refusal has a reason of its own', async (t) => {
+  let code = ''
+  const host = createServer(({ url }, response) => {
+    if (url === '/stats') response.end(JSON.stringify({ host: 'before', version: '0.16.0' }))
+    else response.writeHead(400).end(JSON.stringify({ code, message: 'no.' }))
+  }).listen(0, '127.0.0.1')
+  t.teardown(() => host.close())
+  await once(host, 'listening')
+  const url = `http://127.0.0.1:${(host.address() as AddressInfo).port}`
+  for (code of ['refused', 'ERR_AMOUNT']) {
+    const ran = await run(['counter', 'incr', 'calls', '--url', url])
+    t.deepEqual(
+      [ran.code, ran.out, /The host runs 0\.16\.0, .* restart the host/.test(ran.err)],
+      [1, '', code === 'refused'],
+      ran.err
     )
-  })
+  }
+})

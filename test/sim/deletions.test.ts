@@ -1,6 +1,6 @@
 /**
  * Plays random histories with deletions, and checks that they find the planted bugs. Those with hosts
- * of released versions are in test/release/deletion.test.ts.
+ * of the released version are in test/release/deletion.test.ts.
  */
 import test from 'tape'
 import { link } from '../../index.js'
@@ -82,7 +82,6 @@ testOnce('needs `restored` to keep a new add when a peer has deleted all that a 
 })
 
 for (const { needs = [], ...mutation } of deletionMutations) {
-  if (needs.includes('old hosts')) continue
   testOnce(`finds the planted bug: ${mutation.name}`, slow, (t) => {
     const play = (seed: number): string[] =>
       needs.includes('exports')

@@ -21,7 +21,7 @@ function fill(store: Pick<Store, 'register' | 'counter'>, count = rows): void {
 }
 
 /** Cuts a first sync after a quarter, and checks that the second line, which it returns, brings exactly the rest. */
-export function resume(clock: Clock, shop: Store, phone: Store, options: LineOptions & { canResend?: boolean } = {}): Line {
+export function resume(clock: Clock, shop: Store, phone: Store, options: LineOptions = {}): Line {
   fill(shop, 2 * rows)
   const first = new Line(clock, shop, phone, { bytesPerMs: 10 })
   for (let i = 0; i < 1_000 && phone.statistics().cells < rows / 2; i += 1) clock.run(50)
@@ -33,7 +33,7 @@ export function resume(clock: Clock, shop: Store, phone: Store, options: LineOpt
   clock.run(5 * second)
   const lag = shop.peers().find(({ connected }) => connected)?.lag
   assert.deepEqual([phone.statistics().cells, lag, line.errors], [cells, 0, []])
-  if (options.canResend !== true) assert.equal(shop.statistics().sentChanges - sentChanges, left)
+  assert.equal(shop.statistics().sentChanges - sentChanges, left)
   return line
 }
 

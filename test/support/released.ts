@@ -1,11 +1,10 @@
 /**
- * Builds each released version from this repository's history, and installs it in a project of its own. Today's package gets such a project, too.
- * A test can then run the same program with both.
+ * Builds the latest release from this repository's history, and installs it in a project of its
+ * own. Today's package gets such a project, too. A test can then run the same program with both.
  *
- * To add a release, add its commit to `commits`, and run
- * `RELEASED=<version> node --import tsx test/release/released-program.test.ts`.
- *
- * Released versions are cached under node_modules/.cache. If the history lacks a commit, `why` of its release says so.
+ * After a release, change `releasedVersion` and `commit`, and run
+ * `RECORD=1 node --import tsx test/release/released-program.test.ts`. What older releases have
+ * stored is in test/release/samples.
  */
 import { execFile, execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -18,27 +17,12 @@ import { entriesIn } from '../../scripts/entries.mjs'
 import { deadlineMs } from './deadline.js'
 import { lack } from './lack.js'
 import { linkFolder } from './link-folder.mjs'
+import { scratchFolder } from './scratch.js'
 import { inThread } from './thread.js'
 
-const commits = {
-  '0.1.0': '2a93db0',
-  '0.2.0': '5b305c7c',
-  '0.3.0': '14af238f',
-  '0.4.0': '5b2ed81f',
-  '0.5.0': '76a6811f',
-  '0.6.0': '174065a2',
-  '0.7.0': '7fb06f42',
-  '0.8.0': 'a608ae61',
-  '0.9.0': '88b4aba4',
-  '0.10.0': '1008c8bd',
-  '0.11.0': '4f781b68',
-  '0.12.0': '77e16b9d',
-  '0.13.0': 'cf69f444',
-  '0.14.0': '790ccd80',
-  '0.15.0': 'bb615697',
-  '0.16.0': '94cced47',
-  '0.17.0': 'f5a11114'
-}
+export const releasedVersion = '0.17.0'
+const commit = 'f5a11114'
+
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
 // An npm started by npm would take its settings for this project as its own.
@@ -47,16 +31,9 @@ const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/
 /** How a program ended, and what it wrote. */
 export type Ran = { code: number; out: string; err: string }
 export type Format = 'import' | 'require'
-export type Version = keyof typeof commits
-/** A released version: the project in which it is installed, or why it cannot be built here. */
+type Version = typeof releasedVersion
+/** The project in which the release is installed, or why it cannot be built here. */
 export type Release = { version: Version } & ({ project: Project; why: null } | { project: null; why: string })
-
-/** Oldest first. */
-export const versions = Object.keys(commits) as Version[]
-
-export function isAtLeast(version: Version, least: Version): boolean {
-  return versions.indexOf(version) >= versions.indexOf(least)
-}
 
 /** A project in which one version of the package is installed. */
 export class Project {
@@ -134,7 +111,7 @@ function run(cwd: string, file: string, ...args: string[]): string {
 }
 
 /** Why the released version cannot be built here; null if it can. */
-function obstacle(commit: string): string | null {
+function obstacle(): string | null {
   try {
     run(root, 'git', 'rev-parse', '--verify', '--quiet', `${commit}^{commit}`)
     return null
@@ -144,14 +121,14 @@ function obstacle(commit: string): string | null {
   }
 }
 
-/** Creates the folder of an empty project. */
-function createFolder(prefix: string): string {
+/** Creates an empty project, which finds the development packages. It is removed when the process exits. */
+export function createProject(): Project {
   mkdirSync(cache, { recursive: true })
-  const folder = mkdtempSync(join(cache, prefix))
+  const folder = scratchFolder(cache)
   mkdirSync(join(folder, 'node_modules'))
   // Without this file, esbuild takes `pull-gossip` for the checkout around the project.
   writeFileSync(join(folder, 'package.json'), '{}')
-  return folder
+  return new Project(folder)
 }
 
 /** Overrides settings in a tsconfig.json. */
@@ -161,27 +138,25 @@ function configure(file: string, options: object, more: object = {}): void {
 }
 
 /**
- * Runs the build script of a released commit with today's tools, and puts the package into a project.
+ * Runs the build script of the release with today's tools, and puts the package into a project.
  *
  * All that `import` and the program load is built as it was released. Tests read only the names of
  * its types, and never `require` it. So no type is checked, and dist/cjs is incomplete.
  */
-function build(commit: string, target: string): void {
+function build(target: string): void {
   // Within node_modules, esbuild would ignore the release's tsconfig.json.
   const sources = mkdtempSync(join(tmpdir(), 'pull-gossip-released-'))
-  const project = new Project(createFolder('pull-gossip-released-'))
+  const project = createProject()
   try {
     run(root, 'git', 'archive', '--output', join(sources, 'sources.tar'), commit, '.', ':!test', ':!bench')
     run(sources, 'tar', '-xf', 'sources.tar')
     symlinkSync(join(root, 'node_modules'), join(sources, 'node_modules'), 'junction')
     const manifest = readFileSync(join(sources, 'package.json'), 'utf8')
     const entries = [...manifest.matchAll(/"\.\/dist\/cjs\/([^"]*)\.js"/g)].map(([, path]) => `${path}.ts`)
-    // Since 0.5.0, the first build writes the declarations, and the second must not.
-    const hasFirstTypes = readFileSync(join(sources, 'scripts/build.mjs'), 'utf8').includes('--declarationDir')
-    configure(join(sources, 'tsconfig.build.json'), { noCheck: true, declaration: hasFirstTypes, types: [] })
+    configure(join(sources, 'tsconfig.build.json'), { noCheck: true, declaration: true, types: [] })
     configure(
       join(sources, 'tsconfig.cjs.json'),
-      { declaration: true, emitDeclarationOnly: !hasFirstTypes, noResolve: true },
+      { declaration: true, emitDeclarationOnly: false, noResolve: true },
       { include: entries }
     )
     run(sources, process.execPath, 'scripts/build.mjs')
@@ -195,26 +170,24 @@ function build(commit: string, target: string): void {
   }
 }
 
-/** Gives a released version, and builds it first if it is not cached. */
+/** Gives the release, and builds it first if it is not in node_modules/.cache. */
 export function openRelease(version: Version): Release {
-  const commit = commits[version]
   const target = join(cache, `release-${commit}`)
-  const why = existsSync(target) ? null : obstacle(commit)
+  const why = existsSync(target) ? null : obstacle()
   if (why !== null) return { version, project: null, why }
-  buildOnce(commit, target)
+  buildOnce(target)
   return { version, project: new Project(target), why: null }
 }
 
-/** Calls `play` with each released version. Reports a skipped test for a version that cannot be built here. */
+/** Calls `play` with the release, or reports a skipped test if it cannot be built here. */
 export function forEachRelease(title: string, play: (project: Project, version: Version) => void): void {
-  for (const { version, project, why } of versions.map(openRelease)) {
-    if (project === null) test(`${title} of ${version}`, { skip: lack(why) }, () => {})
-    else play(project, version)
-  }
+  const { version, project, why } = openRelease(releasedVersion)
+  if (project === null) test(`${title} of ${version}`, { skip: lack(why) }, () => {})
+  else play(project, version)
 }
 
-/** Builds a commit, or waits while another test process builds it. That process may be killed, so the wait ends at the deadline. */
-function buildOnce(commit: string, target: string): void {
+/** Builds the release, or waits while another test process builds it. That process may be killed, so the wait ends at the deadline. */
+function buildOnce(target: string): void {
   const mark = `${target}.building`
   const clock = new Int32Array(new SharedArrayBuffer(4))
   for (let waitedMs = 0; !existsSync(target); waitedMs += 100) {
@@ -223,7 +196,7 @@ function buildOnce(commit: string, target: string): void {
       continue
     }
     try {
-      build(commit, target)
+      build(target)
     } finally {
       rmSync(mark, { recursive: true, force: true })
     }
@@ -241,13 +214,9 @@ function isFirst(folder: string): boolean {
   }
 }
 
-/** The first release, whose bugs test/release/api must find. */
-export const released = openRelease('0.1.0')
-
 /** Today's package: the one that `npm test` installed, or for a file that runs alone one of its own, without the program. */
 export function openToday(): Project {
-  const project = new Project(createFolder('pull-gossip-today-'))
-  test.onFinish(() => rmSync(project.folder, { recursive: true, force: true }))
+  const project = createProject()
   const { PROGRAM: program } = process.env
   if (program === undefined) buildInto(project)
   // A copy finds the optional packages of the checkout, such as ws. A symbolic link would not.

@@ -1,5 +1,5 @@
 /**
- * Plants each bug of the released version in today's code. The random histories must find each.
+ * Plants bugs of earlier releases in today's code. The random histories must find each.
  */
 import { areEnough } from '../../../lib/host/core/coherence.js'
 import { plant, replace, type Patch } from '../../sim/plant.js'
@@ -66,7 +66,7 @@ export const revertedFixes: readonly RevertedFix[] = [
   },
   {
     name: 'events are dropped before they are delivered',
-    story: stories['events that wait for what lies before them are kept until they are told']?.history,
+    story: stories['events that wait for what lies before them are kept until they are told'],
     patches: [replace('whether an event is still to be delivered', () => () => false)]
   },
   {

@@ -3,7 +3,6 @@
  *
  *     node --import tsx test/release/api/run.ts --seed 7                       plays and prints one
  *     node --import tsx test/release/api/run.ts --from 1 --count 100000        plays many, and shrinks failures
- *     node --import tsx test/release/api/run.ts --released --count 1000        plays the released version
  *     node --import tsx test/release/api/run.ts --reverted-fixes --count 3000  reverts each bug fix in turn
  */
 import { parseArgs } from 'node:util'
@@ -16,15 +15,12 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     from: { type: 'string', default: '1' },
     count: { type: 'string', default: '300' },
-    released: { type: 'boolean', default: false },
     'reverted-fixes': { type: 'boolean', default: false },
     shown: { type: 'string', default: '5' }
   }
 })
 
-// Loaded where it is asked for only: it may have to be built.
-const api = values.released ? await (await import('./released.js')).releasedApi() : { ...index, ...sim }
-if (api === null) throw new Error('the released version cannot be built here')
+const api = { ...index, ...sim }
 const [from, count] = values.seed === undefined ? [Number(values.from), Number(values.count)] : [Number(values.seed), 1]
 if (values['reverted-fixes']) {
   const { findWithout, revertedFixes } = await import('./reverted-fixes.js')
