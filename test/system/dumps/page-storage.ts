@@ -24,7 +24,9 @@ const dumping = `(async () => {
     if (value instanceof Uint8Array) return { $type: 'bytes', base64: value.toBase64() }
     return inside(value, encode)
   }
-  const dump = { databases: [], local: { ...localStorage }, session: { ...sessionStorage }, caches: [] }
+  // Spreading would miss an item that is named like a method, such as "key".
+  const itemsOf = (storage) => Object.fromEntries(Array.from(storage, (_, i) => [storage.key(i), storage.getItem(storage.key(i))]))
+  const dump = { databases: [], local: itemsOf(localStorage), session: itemsOf(sessionStorage), caches: [] }
   for (const { name, version } of await indexedDB.databases()) {
     const database = await resultOf(indexedDB.open(name))
     const stores = []
@@ -61,8 +63,8 @@ export function restoring(stored: Stored): string {
       return inside(value, decode)
     }
     const dump = await decode(${JSON.stringify(stored)})
-    Object.assign(localStorage, dump.local)
-    Object.assign(sessionStorage, dump.session)
+    for (const item of Object.entries(dump.local)) localStorage.setItem(...item)
+    for (const item of Object.entries(dump.session)) sessionStorage.setItem(...item)
     for (const { name, version, stores } of dump.databases) {
       const request = indexedDB.open(name, version)
       request.onupgradeneeded = () => {
