@@ -43,7 +43,11 @@ async function restore({ sql }: { sql: string }): Promise<string> {
   const url = `postgres://${name}@127.0.0.1:${cluster.port}/${name}`
   const client = new pg.Client(url)
   await client.connect()
-  await client.query(sql).finally(() => client.end())
+  try {
+    await client.query(sql)
+  } finally {
+    await client.end()
+  }
   return url
 }
 
