@@ -36,6 +36,7 @@ export class Reporter {
   /** The paths of changes through the network. */
   readonly spreads = new Spreads()
   private readonly stores = new Map<SimHost, Store>()
+  private readonly places = new Map<string, number>()
   /** The counts of stores that were replaced by a restart. */
   private readonly past: ReceivedCounts = { recvChanges: 0, duplicates: 0, refused: 0 }
   private readonly writers = new Set<SimHost>()
@@ -60,8 +61,9 @@ export class Reporter {
           this.writes += 1
           this.writers.add(host)
         }
-        const via = from === null ? host.place : network.host(from).place
-        this.spreads.note(host.place, change, via, network.clock.now())
+        // A foe is no host of the network, and so lies on no path.
+        const via = this.places.get(from ?? host.name)
+        if (via !== undefined) this.spreads.note(host.place, change, via, network.clock.now())
         this.sampleIfDue(host)
       },
       chunk: (link, to) => {
@@ -144,6 +146,7 @@ export class Reporter {
     const before = this.stores.get(host)
     if (before !== undefined) add(this.past, before.statistics())
     this.stores.set(host, store)
+    this.places.set(host.name, host.place)
     this.lives += 1
     store.on('disconnect', (_, error) => {
       if (error !== null) count(this.ends, codeOf(error), 1)

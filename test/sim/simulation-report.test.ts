@@ -5,6 +5,7 @@ import { spawnSync } from 'node:child_process'
 import test from 'tape'
 import {
   drawing,
+  foes,
   Network,
   Reporter,
   simulate,
@@ -175,6 +176,16 @@ test('reports a miscount when an increment is unplanned or lost', (t) => {
   lost.start()
   for (let i = 0; i < 20 && lost.miscounted() === 0; i += 1) other.run(200)
   t.ok(lost.miscounted() > 0, 'a change that is on its way, or lost, is not counted there yet')
+  t.end()
+})
+
+test("reports no error, and lets other watchers see the change, when a host accepts a foe's change", (t) => {
+  const simulation = new Simulation({ hosts: 2, seconds: 1, settleMs: 500 })
+  const senders = new Set<string | null>()
+  simulation.network.watch({ change: (_host, _change, from) => senders.add(from) })
+  foes(simulation.network, ['prophet'])
+  t.deepEqual(simulation.run().errors, {})
+  t.ok(senders.has('prophet-foe'))
   t.end()
 })
 

@@ -26,7 +26,7 @@ const waitingMax = 200
 const encoder = new TextEncoder()
 
 export class AdversaryLink {
-  /** The number of connections made so largest. */
+  /** The number of connections made so far. */
   connections = 0
   /** The number of changes sent over this connection, for the field `u` of a `have`. */
   said = 0

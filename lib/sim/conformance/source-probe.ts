@@ -44,7 +44,7 @@ export class SourceProbe {
   /**
    * Reads until a read stays pending, and returns that read. Clears `log` at that point.
    *
-   * @throws Ended if the source ends first.
+   * @throws SourceEnded if the source ends first.
    */
   async quiet(): Promise<Answer> {
     for (;;) {
