@@ -58,7 +58,7 @@ function invented({ name: host, store }: SimHost, ledger: WriteLedger, judged: (
   })
 }
 
-/** Describes the counters whose value is not the sum of their shares. */
+/** Describes the counters whose value is not the sum of their shares. After a reset or a deletion, it need not be. */
 function miscounted({ name: host, store }: SimHost, judged: (place: Place) => boolean): string[] {
   const shares = new Map<string, [plus: Json, minus: Json][]>()
   for (const { kind, name, body } of cellsOf(store).values()) {
@@ -67,7 +67,7 @@ function miscounted({ name: host, store }: SimHost, judged: (place: Place) => bo
   }
   const faults: string[] = []
   for (const { kind, name } of store.names()) {
-    if (!judged({ author: '', kind, name })) continue
+    if (!judged({ author: '', kind, name }) || replicaOf(store).log.names.find(kind, name)?.markers !== undefined) continue
     const sum = (shares.get(JSON.stringify([kind, name])) ?? [])
       .reduce((total, [plus, minus]) => total + bigintOf(plus) - bigintOf(minus), 0n)
     const value = String(valueOf(store, kind, name))
