@@ -104,6 +104,17 @@ test('counts the half minute from the loss of the peer, and does not wait when t
   t.deepEqual([early(), late()], [['sync'], ['partial', 0]])
 })
 
+test('does not wait for a dead address when the application has written to a room that is still in memory', async (t) => {
+  const scene = await sceneOf(true)
+  await scene.edge.add(1, 'acme')
+  const told = await visit(scene, 'acme')
+  await scene.world.run(200)
+  t.deepEqual(told(), ['partial', 1])
+  scene.line.isDown = false
+  await scene.world.run(minute)
+  t.deepEqual(told().slice(-2), [8, 'whole'])
+})
+
 for (
   const [what, load] of [
     ['fails', () => Promise.reject(new Error('no options'))],
