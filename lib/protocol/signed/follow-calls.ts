@@ -17,7 +17,7 @@ export class FollowCalls {
   readonly #option: Follows
   /** The calls that need an entry. */
   readonly #kept = new Map<Identity, boolean>()
-  /** Those of `#kept` that were only read from a journal. The next journal replaces them. */
+  /** Those of `#kept` that were only read from a journal, or are in a log of servers. The next journal replaces them. */
   readonly #restored = new Set<Identity>()
   /** The identities whose entries may be out of date. */
   readonly #unstored = new Set<Identity>()
@@ -82,7 +82,10 @@ export class FollowCalls {
     if (this.#unstored.size > 0) writer?.keepOwner()
     for (const identity of this.#unstored) {
       writer?.note(`f${identity}`, () => this.#kept.get(identity)?.toString() ?? null)
-      writer?.journal.noteCall?.(identity, this.#kept.get(identity) ?? null)
+      if (writer?.journal.noteCall === undefined) continue
+      writer.journal.noteCall(identity, this.#kept.get(identity) ?? null)
+      // Another server may make the opposite call, and the next load here must not undo that.
+      if (this.#kept.has(identity)) this.#restored.add(identity)
     }
     this.#unstored.clear()
   }

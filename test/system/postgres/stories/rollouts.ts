@@ -68,6 +68,26 @@ export const rollouts = {
     assert.equal((await openFollowing(fleet, [ann])).store.set('s').size, 1)
   },
 
+  async 'keeps a block when a server that has followed that identity earlier loads the room again'(fleet) {
+    await storeAnnsWrite(fleet)
+    const follows = await signed({ keys: person('pub').keys, device: 'one', follow: [] })
+    const server = await fleet.server({ polls: true, options: () => ({ signed: follows }) })
+    const sizeAfterLoad = async (call = (): void => {}): Promise<number> => {
+      const store = await server.open('signed')
+      const { size } = store.set('s')
+      call()
+      await store.close()
+      server.review('signed')
+      return size
+    }
+    await sizeAfterLoad(() => follows.follow(ann))
+    assert.equal(await sizeAfterLoad(), 1)
+    const other = await openFollowing(fleet, [])
+    other.follows.block(ann)
+    await other.store.settled({ disk: true })
+    assert.deepEqual([await sizeAfterLoad(), (await openFollowing(fleet, [])).store.set('s').size], [0, 0])
+  },
+
   async 'reads the stored lines of an identity when it begins to follow it'(fleet) {
     await storeAnnsWrite(fleet)
     const { store, follows } = await openFollowing(fleet, [])
