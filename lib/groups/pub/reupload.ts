@@ -20,8 +20,7 @@ const whyStranded = {
   owner: ['the pub has an earlier room of the group under another owner', "the pub's operator reassigns that room"],
   retired: ['the group has ended at this pub, or has gone on in another room', 'another device of the owner has a working link'],
   taken: ['the pub has an earlier room of the group under another id', 'you use another pub'],
-  unknown: ['the pub has lost the group, and this device lacks its first ticket', 'an older device of the owner brings it back'],
-  unsupported: ['the pub has lost the group, and is too old to take it back', 'its operator updates the pub']
+  unknown: ['the pub has lost the group, and this device lacks its first ticket', 'an older device of the owner brings it back']
 } as const satisfies Partial<Record<Refusal, readonly [problem: string, cure: string]>>
 
 /**
