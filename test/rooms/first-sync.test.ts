@@ -3,6 +3,7 @@
  */
 import test from 'tape'
 import { ignore } from '../../lib/base/pull.js'
+import { roomLimits } from '../../lib/entries/rooms.js'
 import { replicate } from '../../lib/entries/stream.js'
 import { connectionOf, wire } from '../client/wire.js'
 import { minute, second, World, type Host, type HostOptions } from './world.js'
@@ -30,8 +31,8 @@ function dial(world: World, from: Host, to: Host, line = { isDown: false }): voi
 }
 
 /** Adds a host that dials only the edge, and takes the clients in its place. */
-async function outerSceneOf(scene: Scene): Promise<Scene> {
-  const outer = await scene.world.start('outer')
+async function outerSceneOf(scene: Scene, host = 'outer'): Promise<Scene> {
+  const outer = await scene.world.start(host)
   dial(scene.world, outer, scene.edge)
   return { ...scene, edge: outer }
 }
@@ -175,6 +176,29 @@ test('lets a client into a new room within seconds when two hosts dial each othe
   const told = await visit(scene, 'new')
   await scene.world.run(2 * second)
   t.deepEqual(told(), ['whole', 0])
+})
+
+for (const isChain of [false, true]) {
+  const hosts = isChain ? 'four hosts form a chain' : 'two hosts dial each other'
+  test(`lets clients into more new rooms than sync at a time when ${hosts}`, async (t) => {
+    const inner = await sceneOf(false)
+    const scene = isChain ? await outerSceneOf(await outerSceneOf(inner), 'outermost') : inner
+    if (!isChain) dial(scene.world, scene.centre, scene.edge)
+    const told = []
+    for (let i = 0; i < roomLimits.sessionsMax + 8; i += 1) told.push(await visit(scene, `new ${i}`))
+    await scene.world.run(4 * second)
+    t.deepEqual(new Set(told.map((one) => one().join())), new Set(['whole,0']))
+  })
+}
+
+test('puts a new room away at two hosts that wait for each other and for a dead address', async (t) => {
+  const scene = await sceneOf(false)
+  const { world, edge, centre } = scene
+  dial(world, centre, edge)
+  dial(world, centre, await world.start('spare'), { isDown: true })
+  await visit(scene, 'new')
+  await world.run(3 * minute)
+  t.deepEqual([edge.rooms.has('new'), centre.rooms.has('new')], [false, false])
 })
 
 test('leaves no new room behind when its clients have waited in vain', async (t) => {

@@ -32,6 +32,8 @@ export class SyncTask implements Due {
   #hasAdvanced = false
   /** The fewest unacknowledged changes after any of those attempts. */
   #lagMin = Infinity
+  /** When the first session began that ended while the peer waited for data. */
+  #awaitingSince = Infinity
 
   constructor(readonly name: string) {}
 
@@ -88,6 +90,12 @@ export class SyncTask implements Due {
   lengthenPause(ranMs: number | null): void {
     const pauseMs = Math.max(firstPauseMs, 2 * this.pauseMs) + (ranMs ?? 0)
     this.pauseMs = Math.min(pauseMs, ranMs === null ? pauseMsMax : longPauseMsMax)
+  }
+
+  /** Returns when to ask a peer again that waited for data during the session from `since`. The pause grows with that wait. */
+  nextAskAt(since: number, now: number): number {
+    this.#awaitingSince = Math.min(this.#awaitingSince, since)
+    return now + Math.min(firstPauseMs + now - this.#awaitingSince, longPauseMsMax)
   }
 
   /** Returns true once, when the user should hear of the obstacle. */

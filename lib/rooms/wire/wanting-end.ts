@@ -170,7 +170,7 @@ export class WantingEnd {
     if (this.#tasks.get(name) !== attempt.task) this.news(name)
     else if (word === words.refused) this.#refuse(attempt.task, reason === 'limit' ? 'limit' : 'forbidden')
     else {
-      if (this.isFinished(channel.wasDone, word === words.done)) this.#rest(attempt.task)
+      if (this.isFinished(channel.wasDone, word === words.done)) this.#rest(attempt)
       else this.retry(attempt, channel.reason ?? reason)
       if (attempt.hasLateNews) this.news(name)
     }
@@ -248,14 +248,21 @@ export class WantingEnd {
   }
 
   /** A held room returns only after a rest, or a full peer would load rooms without end. */
-  #rest(task: SyncTask): void {
+  #rest({ channel, task, since }: Attempt): void {
     const { time, cache, random, limits: { idleMs } } = this.context
     task.succeed()
     const parked = this.parkedSessions.get(task.name)
     const restMs = parked === undefined ? idleMs : parkedRests * idleMs
-    if (cache.isHeld(task.name)) this.#due.add(task, time.now() + restMs * (0.5 + random()))
+    // No `wake` says that the peer has stopped waiting for data.
+    const mustAsk = channel.session?.session.peer?.awaiting !== undefined && this.#isAwaiting(task.name)
+    if (mustAsk) this.#due.add(task, task.nextAskAt(since, time.now()))
+    else if (cache.isHeld(task.name)) this.#due.add(task, time.now() + restMs * (0.5 + random()))
     else this.#tasks.delete(task.name)
     parked?.confirm()
+  }
+
+  #isAwaiting(name: string): boolean {
+    return this.context.cache.find(name)?.store?.isAwaiting === true
   }
 
   /** Only news, or the peer's `again`, bring another attempt. */
@@ -332,7 +339,7 @@ export class WantingEnd {
   #begin(task: SyncTask, now: number): boolean {
     const { name } = task
     const { cache } = this.context
-    if (!this.#owing.has(task) && !task.isRefused && !cache.isHeld(name)) {
+    if (!this.#owing.has(task) && !task.isRefused && !cache.isHeld(name) && !this.#isAwaiting(name)) {
       this.#forget(name)
       return true
     }
