@@ -1,20 +1,19 @@
 /**
  * Keeps a core's subscribers in order. Adding or removing one takes constant time, because a page
- * has one for each mounted query.
+ * has one for each mounted query, and a room one for each `open`.
  */
-import type { CoreSubscriber } from './subscriber.js'
 
-export class SubscriberList {
-  readonly #entries = new Set<{ subscriber: CoreSubscriber; isFirst: boolean }>()
-  #all: readonly CoreSubscriber[] | null = null
+export class SubscriberList<Subscriber> {
+  readonly #entries = new Set<{ subscriber: Subscriber; isFirst: boolean }>()
+  #all: readonly Subscriber[] | null = null
 
   /** Replaced, never modified, so that a subscriber can detach while the list is iterated. */
-  get all(): readonly CoreSubscriber[] {
+  get all(): readonly Subscriber[] {
     return this.#all ??= [...this.#listed(true).reverse(), ...this.#listed(false)]
   }
 
   /** Returns a function that removes the subscriber. With `isFirst`, it comes before all so far. */
-  add(subscriber: CoreSubscriber, isFirst: boolean): () => void {
+  add(subscriber: Subscriber, isFirst = false): () => void {
     const entry = { subscriber, isFirst }
     this.#entries.add(entry)
     this.#all = null
@@ -24,7 +23,7 @@ export class SubscriberList {
     }
   }
 
-  #listed(isFirst: boolean): CoreSubscriber[] {
+  #listed(isFirst: boolean): Subscriber[] {
     return [...this.#entries].filter((entry) => entry.isFirst === isFirst).map(({ subscriber }) => subscriber)
   }
 }

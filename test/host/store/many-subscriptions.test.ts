@@ -2,7 +2,7 @@
  * Tests that a subscription costs the same, however many others there are.
  */
 import test from 'tape'
-import { createBus, link, type Store } from '../../../index.js'
+import { createBus, createGossip, createStore, link, type Store } from '../../../index.js'
 import { presence, records } from '../../../lib/entries/records.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
@@ -40,6 +40,13 @@ const ways: Record<string, (store: Store, clock: Clock) => Subscribe> = {
   'subscribe of records': (store) => records(store, 'row/').subscribe,
   'subscribe of presence': (store) => presence(store, 'here/').subscribe,
   'here of presence': (store) => () => presence(store, 'here/').here({}),
+  'a store that shares its streams': (_, clock) => {
+    const gossip = createGossip({ host: 'shared', time: clock, now: clock.date })
+    return () => {
+      const store = createStore({ gossip })
+      return () => store.close()
+    }
+  },
   'off of a bus': (_, clock) => {
     const bus = busAt(clock)
     return (listener) => {
