@@ -10,6 +10,7 @@ import { signed, type Signed, type SignedOptions } from '../../lib/entries/signe
 import { Machine as ImagedMachine } from '../journal/image/machine.js'
 import { Clock } from '../support/clock.js'
 import { scratchFolder } from '../support/scratch.js'
+import { World } from './graph/world.js'
 import { ann, bob, carl, eve, hostOf, link, Machine, meet, net, type HostOptions, type Person } from './hosts.js'
 
 /** Ann's machine, beside a pub at which Bob has counted 1, Carl 10 and Eve 100. */
@@ -79,6 +80,26 @@ test("keeps a follow when a tool opens the journal with 'all' in between", (t) =
   t.deepEqual([scene.sync(), scene.restart(), scene.restart([])], [1, 1, 1])
   t.end()
 })
+
+for (const when of ['never', 'before a restart', 'while it runs'] as const) {
+  test(`keeps a block through a start with a follow graph, until the graph follows that identity: ${when}`, (t) => {
+    const world = new World()
+    const [hers, eves] = [world.device(ann, { follow: 'all' }), world.device(eve)]
+    const restart = (options: typeof hers.options): void => {
+      world.clock.run(100)
+      hers.restart(options)
+    }
+    eves.post()
+    hers.me.block(eve.id)
+    if (when === 'before a restart') hers.friends.add(eve.id)
+    restart({})
+    if (when === 'while it runs') hers.graph.follow(eve.id)
+    restart({ follow: 'all' })
+    world.meet(hers, eves)
+    t.equal(hers.held().length, when === 'never' ? 0 : 1)
+    t.end()
+  })
+}
 
 test('names another net to older versions, so that they refuse the journal, only while it has calls', (t) => {
   const scene = new Scene({ follow: [] })

@@ -50,7 +50,7 @@ export class FollowCalls {
    *
    * @throws GossipError `ERR_FULL` if the list would then exceed `followsMax`.
    */
-  restore(stored: ReadonlyMap<Identity, boolean>, followsMax: number): void {
+  restore(stored: ReadonlyMap<Identity, boolean>, followsMax: number, hasGraph = false): void {
     const { follows } = this
     for (const identity of this.#restored) {
       this.#kept.delete(identity)
@@ -68,8 +68,8 @@ export class FollowCalls {
     }
     for (const [identity, isFollowed] of calls) {
       follows.set(identity, isFollowed)
-      // Tools open any journal with 'all', so only a list takes a call over.
-      if (!this.#option.isAll && this.#option.has(identity) === isFollowed) this.#unstored.add(identity)
+      // Tools open any journal with 'all', and a graph's option is empty, so only a list takes a call over.
+      if (!this.#option.isAll && !hasGraph && this.#option.has(identity) === isFollowed) this.#unstored.add(identity)
       else {
         this.#kept.set(identity, isFollowed)
         this.#restored.add(identity)
