@@ -4,7 +4,7 @@
 import test from 'tape'
 import { copyFromPostgres, copyToPostgres, roomsInPostgres, type PostgresStorage } from '../../lib/entries/postgres.js'
 import { createRooms } from '../../lib/entries/rooms.js'
-import { signed, type Signed } from '../../lib/entries/signed.js'
+import { followGraph, signed, type Signed, type SignedOptions } from '../../lib/entries/signed.js'
 import { link } from '../../index.js'
 import { person } from '../signed/hosts.js'
 import { scratchFolder } from '../support/scratch.js'
@@ -45,4 +45,22 @@ test('keeps a follow and a block when a room is copied into PostgreSQL, and out 
   t.deepEqual(await takenBy(storage), [true, false])
   await copyFromPostgres(storage, back)
   t.deepEqual(await takenBy(back), [true, false])
+})
+
+test('refuses a list for the copy of a room that has had a follow graph after a follow', slow, async (t) => {
+  const [folder, back, storage] = [scratchFolder(), scratchFolder(), roomsInPostgres(pglite, { schema: 'copied_graph' })]
+  const start = async (journal: string, follow: SignedOptions['follow']): Promise<void> => {
+    const me = await signed({ keys: person('pub').keys, device: 'one', follow })
+    const pub = await createRooms({ host: 'pub', journal, options: () => ({ signed: me }) })
+    try {
+      await pub.open('r')
+    } finally {
+      await pub.close()
+    }
+  }
+  await takenBy(folder, (me) => me.follow(ann.id))
+  await start(folder, followGraph())
+  await copyToPostgres(folder, storage)
+  await copyFromPostgres(storage, back)
+  t.match(await start(back, []).then(() => 'started', String), /has a follow graph/)
 })

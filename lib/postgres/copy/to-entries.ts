@@ -15,7 +15,7 @@ import { fieldsOf, type Claim, type Row } from '../rows/row.js'
 /** Returns a journal of `owner` that begins a new life. */
 export function entriesOf(rows: readonly Row[], owner: string, life: string): Map<string, string> {
   const calls = callsIn(rows)
-  const marked = calls.size === 0 ? owner : owner.replace(graphMark, '') + callsMark
+  const marked = calls.size === 0 || owner.endsWith(graphMark) ? owner : owner + callsMark
   const entries = buildRaw({
     owner: marked,
     life,
