@@ -67,6 +67,32 @@ test('stores and confirms nothing else of a stray, and gets it all after a new f
   t.end()
 })
 
+test('keeps a value that a stray has deleted and written again unseen, until its next deletion', (t) => {
+  const name = `${eve.id}/name`
+  const { world, pub, eves } = strayAtPub(({ store }) => store.register(name).write('Eve'))
+  eves.store.delete({ kind: 'register', name })
+  eves.store.register(name).write('Eva')
+  world.meet(pub, eves)
+  t.equal(pub.store.register(name).value, 'Eve')
+  eves.store.delete({ kind: 'register', name })
+  world.meet(pub, eves)
+  t.equal(pub.store.register(name).value, undefined)
+  t.end()
+})
+
+test("gets the elements that the compaction of a stray's set has added again after a new follow", (t) => {
+  const name = `${eve.id}/tags`
+  const { world, pub, eves } = strayAtPub(({ store }) => store.set(name).add('old'))
+  eves.restart({ follow: [], limits: { elementsMax: 100 } })
+  for (let i = 0; i < 200; i += 1) for (const call of ['add', 'delete'] as const) eves.store.set(name)[call](`${i}`)
+  world.meet(pub, eves)
+  t.deepEqual(pub.store.set(name).value, [])
+  pub.graph.follow(eve.id)
+  world.meet(pub, eves)
+  t.deepEqual(pub.store.set(name).value, ['old'])
+  t.end()
+})
+
 test('sends many deletions in several frames, each once in a session, and then falls silent', (t) => {
   const { world, pub, eves, posts } = strayAtPub((device) => device.post(150))
   const { sentChanges } = eves.store.statistics()
