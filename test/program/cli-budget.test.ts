@@ -88,6 +88,15 @@ test('hands over its rights when a host with --leave and a journal stops', async
   t.equal(await says(t, ['budget', 'spend', 'ann', '6', '--wait', '5s', '--host', 'alpha']), 'yes')
 })
 
+test('spends without a warning when --wait is longer than a timer can be', async (t) => {
+  const { uri } = await listening(t, 'beta')
+  await hosted(t, 'alpha', '--connect', uri)
+  await says(t, ['budget', 'grant', 'ann', '10', '--host', 'alpha'])
+  await holds(t, 'beta', '/budgets/ann', { available: 0, left: 10 })
+  const { code, out, err } = await run(['budget', 'spend', 'ann', '4', '--wait', '30d', '--host', 'beta'])
+  t.deepEqual([code, out, err], [0, 'yes\n', ''])
+})
+
 test('lists granted, spent and left amounts of all budgets at every host', async (t) => {
   const { uri } = await listening(t, 'beta')
   await hosted(t, 'alpha', '--connect', uri)
