@@ -214,6 +214,7 @@ test('answers every read, also after a stranger has sent it a packet', async (t)
     const { status, body } = await request(port, path.replace(/\{.*\}/, 'x'))
     const isMissingKind = /^\/(budgets|distinct|expiring)/.test(path)
     t.equal(status, isMissingKind ? 400 : 200, `${path}: ${body.slice(0, 150)}`)
+    if (isMissingKind) t.match(body, /ERR_OPTION.*--identity-file/, 'the advice names a flag')
   }
   t.doesNotMatch(host.out + host.err, /ERR_|failed/)
 })
