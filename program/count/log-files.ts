@@ -170,9 +170,14 @@ export class LogFiles {
       files.push({ position: reader.position, reader })
       this.turn += 1
     }
-    // The current file comes last, even if an older file was renamed back to the log's name.
-    const isCurrent = ({ reader }: CountedFile): boolean => current !== null && reader?.file.is(current.stats) === true
-    this.files = [...files.filter((one) => !isCurrent(one)), ...files.filter(isCurrent)]
+    // The current file comes last, even if an older file was renamed back to the log's name. Before it come the
+    // files that a killed run has listed but not read, because counting them moves `since` past the missed ones.
+    const missedAt = missed.at(-1)?.stats.mtimeMs ?? Infinity
+    const rankOf = ({ position, reader }: CountedFile): number => {
+      if (current !== null && reader?.file.is(current.stats) === true) return 2
+      return endOf(position) === 0 && (reader?.file.stats.mtimeMs ?? 0) > missedAt ? 1 : 0
+    }
+    this.files = files.sort((a, b) => rankOf(a) - rankOf(b))
     if (current !== null) this.target = current.path
   }
 

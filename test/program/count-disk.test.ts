@@ -1,7 +1,7 @@
 /**
- * Tests that `count` waits while the host's disk is full, and still counts each line once.
+ * Tests that `count` waits while the host's disk is full, and counts each line once although it is interrupted.
  */
-import { appendFileSync, writeFileSync } from 'node:fs'
+import { appendFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import test from 'tape'
@@ -10,6 +10,9 @@ import { scratchFolder } from '../support/scratch.js'
 import { inputOf, type LogPath } from '../../program/count/input.js'
 import { InputNotes } from '../../program/count/input-notes.js'
 import { Failure } from '../../program/common/exit-codes.js'
+import { markedFilesMax } from '../../program/common/limits.js'
+import { untilLaterThan } from '../support/file-times.js'
+import { slow } from '../support/slow.js'
 
 type Batch = { counts: [string, number][]; position: { after: unknown } | null }
 
@@ -17,11 +20,14 @@ type Batch = { counts: [string, number][]; position: { after: unknown } | null }
 class FullHost implements Host {
   lines = 0
   private position = 'null'
-  private readonly answers = [
-    new Failure('the write was made', 1, 'written'),
-    new Failure('the disk is full', 1, 'ERR_DISK'),
-    new Failure('the disk is full', 1, 'ERR_DISK')
-  ]
+
+  constructor(
+    private readonly answers = [
+      new Failure('the write was made', 1, 'written'),
+      new Failure('the disk is full', 1, 'ERR_DISK'),
+      new Failure('the disk is full', 1, 'ERR_DISK')
+    ]
+  ) {}
 
   refuse(code: string): void {
     this.answers.push(new Failure(`refused with ${code}.`, 1, code))
@@ -117,4 +123,27 @@ test('says that lines of a pipe may count twice when it repeats a batch that got
   await countingInto(host, false, notes).stream(Readable.from([Buffer.from('a\nb\n')]))
   t.equal(host.lines, 4)
   t.match(notes.join(), /may count twice/)
+})
+
+test('counts each line once when it is killed again and again while it catches up on many rotated files', slow, async (t) => {
+  const log = join(scratchFolder(), 'app.log')
+  writeFileSync(log, 'first\n')
+  const input = await inputOf(log, { name: 'n', by: null }) as LogPath
+  const [host, rotations] = [new FullHost([]), 2 * markedFilesMax + 20]
+  await countingInto(host, false, []).log(input)
+  for (let n = rotations; n > 0; n -= 1) {
+    renameSync(log, `${log}.${n}`)
+    await untilLaterThan(`${log}.${n}`)
+    writeFileSync(log, `line ${n}\n`)
+  }
+  for (let runs = 0; runs < 12; runs += 1) {
+    let batches = 0
+    const post: Host['post'] = async (path, body) => {
+      batches += 1
+      if (batches > 10) throw new Error('killed')
+      return host.post(path, body)
+    }
+    await countingInto({ get: (path) => host.get(path), post }, false, []).log(input).catch(() => {})
+  }
+  t.equal(host.lines, rotations + 1)
 })

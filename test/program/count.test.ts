@@ -25,10 +25,10 @@ import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import test, { type Test } from 'tape'
 import { markedFilesMax, patienceMs } from '../../program/common/limits.js'
+import { untilLaterThan } from '../support/file-times.js'
 import { scratchFolder } from '../support/scratch.js'
 import { env, hosted, holds, program, run, says } from '../support/built.js'
 import { Program } from '../support/program.js'
-import { until } from '../support/deadline.js'
 import { soon } from '../support/loopback.js'
 
 let written = 0
@@ -63,15 +63,6 @@ async function followingInSteps(t: Test, log: string) {
   // A shorter file may be in the middle of a rewrite, so the program waits before it counts one.
   const counts = (n: number): Promise<void> => pass(2 * patienceMs).then(() => holds(t, 'counting', '/counters/n', n))
   return { follower, pass, counts, warnings: () => err }
-}
-
-/** Waits until the file system's clock has moved on from the last change of `file`. */
-async function untilLaterThan(file: string): Promise<void> {
-  const probe = join(scratchFolder(), 'probe')
-  await until('file times have moved on', () => {
-    writeFileSync(probe, '.')
-    return statSync(probe).mtimeMs > statSync(file).ctimeMs + 1
-  })
 }
 
 test('counts each line once, including late lines, when a followed log is rotated in every way', async (t) => {
