@@ -145,6 +145,22 @@ test('serves a room with a key only when told to, and a private group never', as
   await site.ready('a')
 })
 
+test('disconnects the clients without keyless when a review gives their room a key', async (t) => {
+  const given: { key?: string } = {}
+  const site = await Site.open(t, { options: () => given })
+  const plain = await site.ready('a')
+  site.accepting = { keyless: true }
+  const keyless = await site.ready('a')
+  site.accepting = {}
+  given.key = 'a secret that is long enough for a key'
+  site.rooms.review()
+  await until('the client was out', () => !plain.coherent)
+  for (const client of [plain, keyless]) client.on('unsure', () => {}).counter('n').increment()
+  await keyless.settled()
+  t.equal(await site.count('a'), 1)
+  await site.rooms.close()
+})
+
 test('releases a room when its only socket closes during the load', async (t) => {
   let answer = (): void => {}
   const asked = new Promise<undefined>((resolve) => void (answer = () => resolve(undefined)))
