@@ -10,7 +10,7 @@ import { parseJson } from '../base/parse-json.js'
 import type { Slicer, Work } from '../base/slices.js'
 import { hexOf } from '../host/core/random-ids.js'
 import type { Replica } from '../protocol/replica/replica.js'
-import type { Identity } from '../protocol/signed/identity.js'
+import { identityIn, type Identity } from '../protocol/signed/identity.js'
 import type { ChangeFeed } from './change-feed.js'
 import { callsIn } from './rows/calls.js'
 import { carriedRuns } from './rows/compaction-carry-over.js'
@@ -179,10 +179,14 @@ export class RoomLog {
 
   #packAll(rows: readonly Row[]): Promise<string[]> {
     const { unfollowed } = this.stored
-    const carried = carriedRuns(rows, unfollowed, this.replica.clock())
+    const calls = callsIn(rows)
+    // Another server may have followed an identity since this load.
+    const isWanted = (author: string): boolean =>
+      calls.get(identityIn(author)) ?? this.replica.signing?.journal.calls.isInOption(identityIn(author)) === true
+    const carried = carriedRuns(rows, unfollowed, isWanted, this.replica.clock())
     this.stored = new StoredState()
     for (const { author } of carried) if (unfollowed.has(author)) this.stored.unfollowed.add(author)
-    return this.#pack(this.packer.all(this.stored, carried, [...callsIn(rows)]))
+    return this.#pack(this.packer.all(this.stored, carried, [...calls]))
   }
 
   #pack(work: Work<string[]>): Promise<string[]> {

@@ -11,12 +11,18 @@ const unfollowedMs = 7 * 86_400_000
 /** Memory has only the newest events. A server that has not read the others within this time is stale. */
 const eventsMs = 10_000
 
-export function carriedRuns(rows: readonly Row[], unfollowed: ReadonlySet<string>, now: number): Run[] {
-  const untilOf = ({ at, isCompaction }: Row, { author, kind, carriedUntil }: Run): number => {
-    if (unfollowed.has(author)) return carriedUntil ?? now + unfollowedMs
+/** `isWanted` says whether the room's next load follows an author. Its runs are then copied without a deadline. */
+export function carriedRuns(
+  rows: readonly Row[],
+  unfollowed: ReadonlySet<string>,
+  isWanted: (author: string) => boolean,
+  now: number
+): Run[] {
+  const untilOf = ({ at, isCompaction }: Row, { author, kind, carriedUntil }: Run): number | undefined => {
+    if (unfollowed.has(author)) return isWanted(author) ? undefined : carriedUntil ?? now + unfollowedMs
     if (kind !== eventKind) return 0
     return Math.min(at + eventsMs, isCompaction === true ? carriedUntil ?? 0 : Infinity)
   }
   return rows.flatMap((row) => row.runs.map((run) => ({ ...run, carriedUntil: untilOf(row, run) })))
-    .filter(({ carriedUntil }) => carriedUntil > now)
+    .filter(({ carriedUntil }) => (carriedUntil ?? Infinity) > now)
 }

@@ -32,6 +32,11 @@ export class FollowCalls {
     return this.#kept.size
   }
 
+  /** Whether the option `follow` alone follows an identity. */
+  isInOption(identity: Identity): boolean {
+    return this.#option.has(identity)
+  }
+
   note(identity: Identity, isFollowed: boolean): void {
     if (this.#option.has(identity) === isFollowed) this.#kept.delete(identity)
     else this.#kept.set(identity, isFollowed)

@@ -58,6 +58,24 @@ export const rollouts = {
     }
   },
 
+  async 'keeps the lines of an identity that another server has followed since the load'(fleet) {
+    await storeAnnsWrite(fleet)
+    for (const list of [[], [ann]]) {
+      const caller = await openFollowing(fleet, list)
+      caller.follows.block(ann)
+      await caller.store.settled({ disk: true })
+      const { store } = await openFollowing(fleet, list)
+      caller.follows.follow(ann)
+      await caller.store.settled({ disk: true })
+      await caller.store.gossip.close()
+      for (const days of [0, 8]) {
+        fleet.jumpedMs += days * 24 * hour
+        await store.compact()
+      }
+      assert.equal((await openFollowing(fleet, list)).store.set('s').size, 1)
+    }
+  },
+
   async 'ends a block at a server that has loaded the room before that block'(fleet) {
     await storeAnnsWrite(fleet)
     const [first, second] = [await openFollowing(fleet, [ann]), await openFollowing(fleet, [ann])]
