@@ -70,7 +70,7 @@ forEachRelease('newest first beside hosts', (project, version) => {
   for (const [sort, creatorOf] of Object.entries({ plain: plainStores, signed: signedStores })) {
     test(`loses nothing when ${sort} hosts of ${version} relay parts of catch-ups`, async (t) => {
       const old = creatorOf(await project.load<typeof Main>('.'), await project.load<typeof Signing>('./signed'))
-      const seeds = seedsOf(10, 2)
+      const seeds = seedsOf(30, 2)
       t.comment(toldOf(seeds))
       for (const seed of seeds) t.deepEqual(await history(seed, old, creatorOf(Main, Signing)), [], `seed ${seed}`)
     })

@@ -77,6 +77,13 @@ export const present: Case[] = [{
       await world.run(2 * minute + arrivalMs)
       t.deepEqual(seen, ['Bob'])
     }
+    aheadMs = 10 * minute
+    await world.run(61 * second)
+    aheadMs = 0
+    await world.runOffline(61 * second)
+    await ann.reconnect()
+    await world.run(30 * second)
+    t.deepEqual(seen, ['Bob'], 'and within half a minute of a reconnect')
   }
 }, {
   name: 'ends the presence of a lost host within three minutes, and shows it again at its return',
