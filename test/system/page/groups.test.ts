@@ -106,7 +106,8 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
   await ann.getByRole('log').getByText(markup).waitFor()
   await says(ann, /Boxes: [1-9]/)
   await editTogether(t, ann, bob)
-  const box = await ann.locator('td:last-child').first().textContent() ?? 'no box'
+  // A box may hold a heartbeat, which the next one soon replaces on the disk.
+  const boxes = await ann.locator('td:last-child').allTextContents()
   t.ok(await pictures(ann, 'groups'), 'the page fits 360 px')
 
   expectOutage(ann, bob, eve)
@@ -186,7 +187,7 @@ test('invites, works while the pub is dead, removes a member, and shows the pub 
   const seen = { disk: disks.join(), log: first.log() + second.log(), traffic: traffic.join() }
   for (const [place, bytes] of Object.entries(seen))
     t.deepEqual(hidden.filter((text) => bytes.includes(text)), [], `${place}: none`)
-  t.ok(seen.disk.includes(box) && seen.traffic.includes(box), 'the search does find a box of the panel')
+  t.ok(boxes.some((box) => seen.disk.includes(box) && seen.traffic.includes(box)), 'the search does find a box of the panel')
   t.doesNotMatch(seen.log, /warning|error/i, 'the pub has not complained')
 })
 
