@@ -17,7 +17,7 @@ import type { Awaiting } from '../../protocol/wire/message.js'
 /** A peer that has brought nothing for so long is not waited for. The hosts of a fleet need time to start. */
 export const skipMs = 30_000
 
-/** A server that counts so many hops is in a circle, in which nobody misses a peer. Part of the protocol. */
+/** At this many hops, a server concludes that the servers only wait for each other. Part of the protocol. */
 export const hopsMax = 8
 
 /** Clients are turned away while the server is `fetching`, or `waiting` for peers that may not exist yet. */
