@@ -32,8 +32,12 @@ test('expects a peer by default when an id or a host is set', (t) => {
     const clock = new Clock()
     const [a, b] = storesAt(clock, 'α', 'β')
     const stream = options === undefined ? a.createStream() : a.createStream(options)
-    const isNamed = typeof options === 'object' && options.host !== undefined && expected
-    t.equal(a.coherent, !isNamed, `${JSON.stringify(options) ?? 'nothing'}: a host that was named is waited for at once`)
+    const isNamed = expected && (typeof options === 'string' || (options?.id ?? options?.host) !== undefined)
+    t.equal(
+      a.coherent,
+      !isNamed,
+      `${JSON.stringify(options) ?? 'nothing'}: a peer with an id or a name is waited for immediately`
+    )
     join(stream, b.createStream())
     clock.run(500)
     t.ok(a.coherent)
@@ -229,5 +233,49 @@ test('does not send a change that is superseded within delayMs', (t) => {
   t.equal(b.counter('n').value, 50, 'and the next waits anew')
   clock.run(2)
   t.equal(b.counter('n').value, 51)
+  t.end()
+})
+
+test('is not coherent from createStream(id) on, until it has the data of that peer', (t) => {
+  const clock = new Clock()
+  const [edge, hub] = storesAt(clock, 'edge', 'hub')
+  const events: unknown[] = []
+  edge.on('incoherent', (doubts) => events.push(doubts.map(({ host, why }) => `${host} ${why}`).join()))
+  edge.on('coherent', () => events.push(edge.counter('calls').value))
+  hub.counter('calls').increment(7)
+  const stream = edge.createStream('server')
+  clock.run(500)
+  t.deepEqual(edge.counter('calls').read(), { coherent: false, value: 0 })
+  join(stream, hub.createStream())
+  clock.run(500)
+  t.deepEqual([events, edge.doubts()], [['server disconnected', 7], []])
+  t.end()
+})
+
+test('stays incoherent when its first stream fails, until a peer answers or the id is forgotten', (t) => {
+  for (const cure of ['the same id', 'another id', 'forget']) {
+    const clock = new Clock()
+    const [edge, hub] = storesAt(clock, 'edge', 'hub')
+    edge.createStream('server', { onEnd() {} }).sink((_, cb) => cb(true))
+    clock.run(500)
+    t.notOk(edge.coherent)
+    if (cure === 'forget') edge.forget('server')
+    else join(edge.createStream(cure === 'the same id' ? 'server' : 'spare'), hub.createStream())
+    clock.run(500)
+    t.deepEqual([edge.coherent, edge.doubts()], [true, []], cure)
+  }
+  t.end()
+})
+
+test('is coherent again when a stream with an id ends unanswered beside a peer, as a health check does', (t) => {
+  const clock = new Clock()
+  const [server, peer] = storesAt(clock, 'server', 'peer')
+  join(server.createStream('port 1'), peer.createStream())
+  clock.run(500)
+  const check = server.createStream('port 2', { onEnd() {} })
+  t.notOk(server.coherent)
+  check.sink((_, cb) => cb(true))
+  clock.run(500)
+  t.ok(server.coherent)
   t.end()
 })
