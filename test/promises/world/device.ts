@@ -10,7 +10,7 @@ import { journalsInMemory } from './journals.js'
 import { invitations } from './modes.js'
 import type { WorldTime } from './time.js'
 
-export function deviceWith(rooms: string[], time: WorldTime): Device {
+export function deviceWith(rooms: string[], time: WorldTime, journal = journalsInMemory(time.clock)): Device {
   const groups = invitations.filter(({ room }) => rooms.includes(room)).map(newGroup)
   let stored: Versioned = { version: 1, text: JSON.stringify({ ...emptyContents(), groups }) }
   return {
@@ -24,7 +24,7 @@ export function deviceWith(rooms: string[], time: WorldTime): Device {
     writeReceipts: async () => {},
     take(_slot, _from, given) {
       const options = (room: string) => time.holdFor(Promise.resolve(given.options?.(room)))
-      return createRooms({ ...given, options, journal: journalsInMemory(time.clock) })
+      return createRooms({ ...given, options, journal })
     },
     channel: () => ({ post: ignore, close: ignore }),
     isVisible: () => true,

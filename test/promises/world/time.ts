@@ -10,13 +10,13 @@ export const [second, minute, hour] = [1_000, 60_000, 3_600_000]
 export const arrivalMs = 10 * second
 
 export class WorldTime {
-  readonly clock = new VirtualClock()
-  /** The real date, because a real database has that too. */
-  readonly #startedAt = Date.now()
   readonly #holds = new Set<Promise<unknown>>()
 
+  /** By default it starts at the real date, because a real database has that too. */
+  constructor(readonly clock = new VirtualClock(), private readonly startedAt = Date.now()) {}
+
   /** Milliseconds since 1970. */
-  readonly date = (): number => this.#startedAt + Math.floor(this.clock.now())
+  readonly date = (): number => this.startedAt + Math.floor(this.clock.now())
 
   /** Stops the clock until `io` is settled, and returns `io`. */
   holdFor<T>(io: Promise<T>): Promise<T> {
