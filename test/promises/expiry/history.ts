@@ -204,7 +204,7 @@ class History {
         this.#log(`${edge.name} starts offline`)
         await fleet.stop(edge)
         await fleet.start(edge)
-      }
+      } else if (away !== undefined && chance.odds(0.1)) await this.#write(chance.pick(this.#names), edge)
     }
     if (!chance.odds(0.02) || (this.sort.isMesh === true && this.#away.size > 0)) return
     this.#log('the hub restarts')
@@ -227,7 +227,7 @@ class History {
     const fleet = this.#fleet
     edge.machine.wake()
     if (edge.running === null) await fleet.start(edge)
-    if (this.#chance.odds(0.3)) await this.#write(this.#chance.pick(this.#names), edge)
+    for (const name of this.#names) if (this.#chance.odds(0.25)) await this.#write(name, edge)
     this.#log(`${edge.name} is back`)
     const unsent = this.#away.get(edge)?.unsent ?? []
     for (const deliver of unsent) deliver(this.#now)
