@@ -4,7 +4,7 @@
  */
 import test from 'tape'
 import { plant } from '../sim/plant.js'
-import { seedsOf, testOnce, toldOf } from '../sim/seeds.js'
+import { knownSeeds, seedsOf, testOnce, toldOf } from '../sim/seeds.js'
 import { slow } from '../support/slow.js'
 import { expiryHistory } from './expiry/history.js'
 import { sorts } from './expiry/hosts.js'
@@ -23,6 +23,10 @@ for (const [name, sort] of Object.entries(sorts)) {
     }
   )
 }
+
+test('keeps new counts in a room that is not open, when an absent host brings back old resets', slow, async (t) => {
+  for (const seed of knownSeeds(2, 53)) t.deepEqual(await expiryHistory(sorts.rooms, seed), [], `seed ${seed}`)
+})
 
 for (const { name, sort, seed, patch } of mutations) {
   testOnce(`finds the planted bug: ${name}`, slow, async (t) => {

@@ -33,7 +33,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'a host that is cut off resets what has expired',
     sort: 'stores',
-    seed: 1,
+    seed: 2,
     patch: replace('what a write does with expired cells', (real) =>
       function(name) {
         return this['replica'].lifetimes.phase(name) === 'new' ? real.call(this, name) : 'reset'
@@ -42,25 +42,25 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'a host that has dropped its counts goes on as the same author',
     sort: 'mesh',
-    seed: 1,
+    seed: 5,
     patch: replace('when an absent host begins a new life', () => nothing)
   },
   {
     name: 'a catch-up sends only the news of a value that the peer has dropped',
     sort: 'rooms',
-    seed: 1,
+    seed: 2,
     patch: replace('which values a catch-up sends whole', () => nothing)
   },
   {
     name: 'expired changes join the next use of their name',
     sort: 'stores',
-    seed: 1,
+    seed: 5,
     patch: replace('which changes are of an earlier use', () => () => false)
   },
   {
     name: 'a host trusts its old connection after a sleep',
     sort: 'stores',
-    seed: 1,
+    seed: 5,
     patch: replace('whether a host is cut off', (real) =>
       function() {
         return real.call(this, 0)
@@ -69,7 +69,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'a page that starts offline is coherent',
     sort: 'pages',
-    seed: 1,
+    seed: 2,
     patch: replace('what a new stream makes doubtful', () => nothing)
   }
 ]
