@@ -7,7 +7,8 @@
  * - At rest, a store that receives data from all expected hosts is coherent.
  *
  * A host counts as expected once a store has doubted it. The `incoherent` event names only the
- * first doubted hosts, so the check also calls `doubts()`.
+ * first doubted hosts, so the check also calls `doubts()`. A stream's `id` under which no host has
+ * answered yet counts only while it is doubted, because that doubt may end with the stream.
  */
 import { silentPings } from '../../base/limits.js'
 import type { Doubt } from '../../host/core/coherence.js'
@@ -35,16 +36,14 @@ class SilenceCheck {
   constructor(private readonly network: Network) {}
 
   watchStore(store: Store): void {
-    const expected = new Set(store.doubts().map(({ host }) => host))
-    this.expected.set(store, expected)
+    this.expected.set(store, new Set())
+    this.expectedBy(store)
     store.on('connect', ({ host }) => {
       const data = this.lastData.get(`${store.host} ${host}`)
       if (data === undefined) return
       this.greeted.set(data.link, (this.greeted.get(data.link) ?? new Set<string>()).add(`${store.host} ${data.connection}`))
     })
-    store.on('incoherent', (doubts) => {
-      for (const { host } of doubts) expected.add(host)
-    })
+    store.on('incoherent', (doubts) => this.expectedBy(store, doubts))
   }
 
   onChunk(link: SimLink, to: SimHost): void {
@@ -58,8 +57,7 @@ class SilenceCheck {
     for (const host of this.network.running) {
       if (!isAwake(host)) continue
       const doubts = new Map(host.store.doubts().map((doubt) => [doubt.host, doubt]))
-      for (const other of doubts.keys()) this.expected.get(host.store)?.add(other)
-      for (const other of this.expected.get(host.store) ?? []) this.checkPeer(host, other, doubts.get(other))
+      for (const other of this.expectedBy(host.store)) this.checkPeer(host, other, doubts.get(other))
       if (host.store.coherent !== (doubts.size === 0)) {
         this.faults.add(`${host.name} reports that it is ${host.store.coherent ? '' : 'in'}coherent, with ${doubts.size} doubts`)
       }
@@ -71,12 +69,19 @@ class SilenceCheck {
    */
   incoherent(): string[] {
     const silent = (host: SimHost): boolean => {
-      return [...(this.expected.get(host.store) ?? [])].some((other) => this.quietMs(host, other) > this.silenceMsMax(host))
+      return [...this.expectedBy(host.store)].some((other) => this.quietMs(host, other) > this.silenceMsMax(host))
     }
     return this.network.running.filter((host) => !silent(host) && !host.store.coherent).map((host) => {
       const doubted = host.store.doubts().map(({ host: other, why }) => `${other} (${why})`)
       return `${host.name} receives data from all expected hosts, but doubts ${doubted.join()}`
     })
+  }
+
+  /** Notes the hosts that a store doubts, and returns all that it expects. */
+  private expectedBy(store: Store, doubts = store.doubts()): Set<string> {
+    const expected = this.expected.get(store) ?? new Set()
+    for (const { host, why } of doubts) if (why !== 'disconnected' || store.core.coherence.expected.has(host)) expected.add(host)
+    return new Set([...expected, ...doubts.map(({ host }) => host)])
   }
 
   private checkPeer(host: SimHost, other: string, doubt: Doubt | undefined): void {
