@@ -39,8 +39,7 @@ test('hosts agree on every name after long partitions, once the expiring names a
   t.end()
 })
 
-testOnce('hosts rarely differ when a host without a journal writes to expiring names before it has synced', slow, (t) => {
-  const seeds = seedsOf(200, 30)
-  t.ok(differing(seeds, { eager: true }) <= Math.ceil(seeds.length / 100))
+test('hosts agree when a host without a journal writes to expiring names before it has synced', slow, (t) => {
+  t.deepEqual(faultsIn(seedsOf(200), (seed) => mortalHistory(seed, { eager: true })), [])
   t.end()
 })
