@@ -28,6 +28,10 @@ test('keeps new counts in a room that is not open, when an absent host brings ba
   for (const seed of knownSeeds(2, 53)) t.deepEqual(await expiryHistory(sorts.rooms, seed), [], `seed ${seed}`)
 })
 
+test('gets in sync and keeps new counts in a group, whose markers outlast their counter', slow, async (t) => {
+  for (const seed of knownSeeds(3, 5, 23)) t.deepEqual(await expiryHistory(sorts.group, seed), [], `seed ${seed}`)
+})
+
 for (const { name, sort, seed, patch } of mutations) {
   testOnce(`finds the planted bug: ${name}`, slow, async (t) => {
     t.teardown(plant([patch]))
