@@ -57,6 +57,27 @@ test('deletes the moved counts when the copy deletes a counter, and restarts bef
   t.end()
 })
 
+for (const [which, amount] of [['lower', 10], ['higher', 1_000]] as const) {
+  test(`counts exactly when the copy resets a counter, and a peer has reset a ${which} count of the same author`, (t) => {
+    const pair = new Pair()
+    const { clock, shelf, peer } = pair
+    pair.run(1, true)
+    const backup = shelf.copy()
+    pair.run(amount, true)
+    peer.counter('n').reset()
+    pair.run(5, true)
+    shelf.putBack(backup, true)
+    pair.run(100, false)
+    const copy = pair.start({ restored: true })
+    copy.counter('n').reset()
+    clock.run(300)
+    link(copy, peer)
+    clock.run(1_000)
+    t.deepEqual([copy, peer].map((store) => store.counter('n').value), [5, 5])
+    t.end()
+  })
+}
+
 test('remembers the unconfirmed writes of unconfirmedLivesMax lives, and of no more', (t) => {
   const countAfter = (moves: number): number => {
     const pair = restoredPair()
