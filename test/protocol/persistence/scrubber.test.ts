@@ -65,3 +65,22 @@ test('rejects compact when its scrub fails', async (t) => {
   scrubs[0]?.(new Error('no room for the rewrite'))
   t.match(await outcome, /no room/)
 })
+
+for (const error of [null, new Error('no room for the rewrite')]) {
+  test(`closes once the running scrub has ${error === null ? 'ended' : 'failed'}, and begins no other`, async (t) => {
+    const { clock, store, scrubs } = cleared()
+    clock.run(scrubMs)
+    let isClosed = false
+    void store.close().then(() => (isClosed = true))
+    const isClosedSoon = async (): Promise<boolean> => {
+      for (const ms of [100, 100, 100]) {
+        clock.run(ms)
+        await runPromises()
+      }
+      return isClosed
+    }
+    t.notOk(await isClosedSoon())
+    scrubs[0]?.(error)
+    t.deepEqual([await isClosedSoon(), scrubs.length], [true, 1])
+  })
+}
