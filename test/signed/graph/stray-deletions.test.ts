@@ -67,18 +67,39 @@ test('stores and confirms nothing else of a stray, and gets it all after a new f
   t.end()
 })
 
-test('keeps a value that a stray has deleted and written again unseen, until its next deletion', (t) => {
-  const name = `${eve.id}/name`
-  const { world, pub, eves } = strayAtPub(({ store }) => store.register(name).write('Eve'))
-  eves.store.delete({ kind: 'register', name })
-  eves.store.register(name).write('Eva')
-  world.meet(pub, eves)
-  t.equal(pub.store.register(name).value, 'Eve')
-  eves.store.delete({ kind: 'register', name })
-  world.meet(pub, eves)
-  t.equal(pub.store.register(name).value, undefined)
-  t.end()
-})
+for (const isRestarted of [false, true]) {
+  test(`drops a value that ${isRestarted ? 'a new life of ' : ''}a stray has deleted, and then written again`, (t) => {
+    const names = [`${eve.id}/name`, 'topic']
+    const { world, pub, eves } = strayAtPub(({ store }) => names.map((name) => store.register(name).write('old')))
+    const values = (): unknown[] => names.map((name) => pub.store.register(name).value)
+    pub.store.register('topic').write('own')
+    if (isRestarted) eves.restart({ follow: [], restored: true })
+    for (const name of names) {
+      eves.store.delete({ kind: 'register', name })
+      eves.store.register(name).write('new')
+    }
+    world.meet(pub, eves)
+    t.deepEqual([values(), [...pub.shelf.copy()].join().includes('"old"')], [[undefined, 'own'], false])
+    pub.restart()
+    pub.graph.follow(eve.id)
+    world.meet(pub, eves)
+    t.equal(values()[0], 'new', 'which comes after a new follow')
+    t.end()
+  })
+}
+
+for (const [when, linkedMs] of [['a while', 1_000], ['only just', 0]] as const) {
+  test(`applies a stray's deletions when it closes next, and has been connected ${when}`, async (t) => {
+    const { world, pub, eves, posts } = strayAtPub((device) => device.post(150))
+    world.link(pub, eves, { lagMs: 20 })
+    world.clock.run(linkedMs)
+    for (const { id } of posts().value) posts().delete(id)
+    const closed = eves.store.close()
+    world.clock.run(1_000)
+    t.deepEqual([pub.held().length, pub.store.peers().some(({ connected }) => connected)], [0, false])
+    await world.finish(closed)
+  })
+}
 
 test("gets the elements that the compaction of a stray's set has added again after a new follow", (t) => {
   const name = `${eve.id}/tags`
@@ -105,7 +126,7 @@ test('sends many deletions in several frames, each once in a session, and then f
   t.end()
 })
 
-test('tells a stray that its clock is days ahead, and applies its deletion once that is corrected', (t) => {
+test('tells a stray that its clock is days ahead, and accepts all of its deletion once that is corrected', (t) => {
   const { world, pub, eves, posts } = strayAtPub()
   let aheadMs = 48 * 3_600_000
   eves.restart({ follow: [], now: () => world.clock.date() + aheadMs })
@@ -115,7 +136,7 @@ test('tells a stray that its clock is days ahead, and applies its deletion once 
   posts().delete(posts().value[0]?.id ?? '')
   world.link(pub, eves)
   world.clock.run(10_000)
-  t.deepEqual([codes, pub.held().length], [['skew'], 2])
+  t.deepEqual([codes, pub.held().length], [['skew'], 1])
   aheadMs = 0
   world.clock.run(60_000)
   t.deepEqual([pub.held().length, pub.store.coherent, eves.store.peers()[0]?.refusedByPeer], [1, true, {}])
