@@ -50,13 +50,11 @@ export const kindMutations: readonly Mutation[] = [
     name: 'the first write to arrive wins when two writes of a register have one stamp',
     seed: 48,
     options: { kinds: true },
-    patches: [replace('which write of a register wins', () =>
-      function(name) {
-        let last: Change | null = null
-        const stampOf = (change: Change | null): number => (change === null ? -1 : (change.body as RegisterWrite).stamp)
-        const arrived = [...(name?.cells() ?? [])].sort((a, b) => a.arrival - b.arrival)
-        for (const change of arrived) if (stampOf(change) > stampOf(last)) last = change
-        return (last?.body as RegisterWrite | undefined)?.text ?? null
+    patches: [replace('which cells of a register are superseded', (real) =>
+      function(change) {
+        const stampOf = ({ body }: Change): number => (body as RegisterWrite).stamp
+        const isTie = change.name.cells().some((cell) => cell.author !== change.author && stampOf(cell) === stampOf(change))
+        return isTie ? [change] : real.call(this, change)
       })]
   },
   {
