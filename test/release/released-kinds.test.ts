@@ -110,7 +110,7 @@ function playExpiring(project: Project, version: string): void {
 }
 
 function playResets(project: Project, version: string): void {
-  test(`a host of ${version} applies and forwards concurrent resets, and its audits agree`, async (t) => {
+  test(`a host of ${version} applies and forwards concurrent resets, and no host reports a difference`, async (t) => {
     const old = await project.load<Main>('.')
     const clock = new Clock()
     const options = { time: clock, now: clock.date }

@@ -81,10 +81,13 @@ function inPass() {
   }
 }
 
-/** Two authors clear a register before each frame, and a frame has room for one of them. Returns whether the pass ends. */
+/**
+ * Two authors replace a box of one name before each frame, and a frame has room for one of them. Any box may
+ * be a removal. Returns whether the pass ends.
+ */
 export function claimsUnderEndlessRemovals(): boolean {
-  const { write, pull, begin, stamp } = inPass()
-  const clear = (): void => [1, 2].forEach((author) => write(author, 'n'.repeat(100), [stamp()], 'register'))
+  const { write, pull, begin } = inPass()
+  const clear = (): void => [1, 2].forEach((author) => write(author, 'n'.repeat(100)))
   clear()
   begin()
   return Array.from({ length: 200 }).some(() => {
