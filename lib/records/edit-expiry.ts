@@ -6,7 +6,7 @@
  *
  * Only hosts that wrote the row or the edit extend it. If every host did, read-only ones would be refused.
  */
-import { portOf, together, type BasicStore, type Port, type Until } from './port.js'
+import { portOf, stampsPerMs, together, type BasicStore, type Port, type Until } from './port.js'
 
 /** Whether this host must extend an edit. `row` and `edits` are names of registers. */
 export function hasShortEdits(port: Port, row: string, edits: readonly string[]): boolean {
@@ -38,7 +38,8 @@ function extend(store: BasicStore, name: string, expire: Until): void {
 
 function isShort(port: Port, row: string, edit: string): boolean {
   const editEndAt = port.expiryOf(edit) ?? Infinity
-  if (editEndAt === Infinity) return false
+  // A row that was inserted again after the edit's end starts anew, even if this host's clock is behind.
+  if (editEndAt === Infinity || editEndAt * stampsPerMs <= port.stampOf(row)) return false
   const rowEndAt = port.expiryOf(row) ?? 0
   const { horizonMs } = port.limits
   // A write cannot reach past the horizon, which moves with the clock. Chasing it would never end.

@@ -134,3 +134,72 @@ for (const when of ['before the list has heard of it', 'ten minutes after it', '
     t.end()
   })
 }
+
+for (const sort of ['plain', 'signed', 'group'] as const) {
+  /** Two devices, which `sync` brings up to date. */
+  async function devices(options: Partial<StoreOptions>) {
+    const club = await Club.open()
+    const { clock } = club
+    const [phone, laptop] = ['phone', 'laptop'].map((device) => {
+      if (sort === 'signed') return hostOf(clock, ann, { ...options, device })
+      return sort === 'group' ? club.member(device, options) : storeAt(clock, device, options)
+    }) as [Store, Store]
+    const pub = club.pub()
+    const sync = (): void => {
+      if (sort !== 'group') return void meet(clock, phone, laptop)
+      for (const device of [phone, laptop, phone]) club.visit(device, pub)
+    }
+    for (const store of [phone, laptop]) listOf(store).subscribe(() => {})
+    return { clock, phone, laptop, sync, shown: () => [phone, laptop].map((store) => titles(listOf(store))) }
+  }
+
+  for (const lateMs of [1, 10 * minute, 20 * minute, 31.5 * minute, 40 * minute]) {
+    test(`shows no old edit in a ${sort} store when a keyed row is inserted again ${lateMs} ms after its expiry`, async (t) => {
+      const { clock, phone, laptop, sync, shown } = await devices({ expireDefault: 60 * minute })
+      const endAt = clock.date() + 60 * minute
+      const id = insertDefault(phone)
+      sync()
+      listOf(laptop).update(id, { title: 'Holiday', note: 'old' })
+      sync()
+      clock.run(endAt + lateMs - clock.date())
+      t.deepEqual(shown(), ['', ''])
+      insertDefault(phone)
+      sync()
+      for (const store of [phone, laptop])
+        t.deepEqual([titles(listOf(store)), listOf(store).get(id)?.['note']], ['Untitled', undefined])
+      listOf(phone).update(id, { title: 'Work' })
+      sync()
+      clock.run(50 * minute)
+      t.deepEqual([shown(), listOf(laptop).get(id)?.['note']], [['Work', 'Work'], undefined])
+    })
+
+    test(`keeps the edits of a row in a ${sort} store when it is kept alive, and a device returns ${lateMs} ms too late`, async (t) => {
+      const { clock, phone, laptop, sync, shown } = await devices({ expireDefault: 60 * minute })
+      const endAt = clock.date() + 60 * minute
+      const id = insertDefault(phone)
+      listOf(phone).update(id, { title: 'Holiday', note: 'kept' })
+      sync()
+      listOf(laptop).extend(id, endAt + 120 * minute)
+      clock.run(endAt + lateMs - clock.date())
+      t.deepEqual(shown(), ['', 'Holiday'])
+      sync()
+      t.deepEqual([shown(), listOf(phone).get(id)?.['note']], [['Holiday', 'Holiday'], 'kept'])
+    })
+  }
+}
+
+test('shows no old edit when a keyed row is inserted again at its expiry, and the clock of its editor is behind', (t) => {
+  const clock = new Clock()
+  const phone = storeAt(clock, 'phone', { expireDefault: 60 * minute })
+  const laptop = storeAt(clock, 'laptop', { now: () => clock.date() - 20_000 })
+  linkPlain(phone, laptop)
+  const id = insertDefault(phone)
+  clock.run(100)
+  listOf(laptop).update(id, { title: 'Holiday', note: 'old' })
+  listOf(laptop).subscribe(() => {})
+  clock.run(60 * minute)
+  insertDefault(phone)
+  clock.run(minute)
+  t.deepEqual([phone, laptop].map((store) => listOf(store).value), [[{ id, title: 'Untitled' }], [{ id, title: 'Untitled' }]])
+  t.end()
+})

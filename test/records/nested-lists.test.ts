@@ -27,6 +27,15 @@ test('deletes the lists under a row at any depth, with their edits, also if the 
   t.deepEqual([titles(notes), holdsText(writer, 'secret')], ['', false])
 })
 
+test('erases the edits of hundreds of nested rows before the deletion returns', async (t) => {
+  const store = storeAt(new Clock(), 'ann')
+  const id = records(store, 'todo/').insert({})
+  const notes = records(store, `todo/${id}/note/`)
+  for (let i = 0; i < 250; i += 1) notes.update(notes.insert({ title: '' }), { title: 'secret' })
+  records(store, 'todo/').delete(id)
+  t.false(holdsText(store, 'secret'))
+})
+
 test('keeps the lists of other rows, also of a row with the same key, and lists that only mention the row', async (t) => {
   const store = storeAt(new Clock(), 'ann')
   const todos = records(store, 'todo/')
