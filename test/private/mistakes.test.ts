@@ -8,6 +8,7 @@ import { slow } from '../support/slow.js'
 import { anchorMistakes } from './mistakes/anchors.js'
 import { boxMistakes } from './mistakes/boxes.js'
 import { repairMistakes } from './mistakes/repairs.js'
+import { supersededMistakes } from './mistakes/superseded.js'
 import { stories } from './stories/all.js'
 import { Circle } from './world/circle.js'
 
@@ -17,7 +18,7 @@ function failureOf(error: unknown): unknown {
   return String(error)
 }
 
-for (const { name, story, patches } of [...boxMistakes, ...anchorMistakes, ...repairMistakes]) {
+for (const { name, story, patches } of [...boxMistakes, ...anchorMistakes, ...repairMistakes, ...supersededMistakes]) {
   test(`finds the planted mistake: ${name}`, slow, async (t) => {
     const { play, right } = stories[story]
     const undo = plant(patches)

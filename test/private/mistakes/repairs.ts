@@ -112,7 +112,7 @@ export const repairMistakes: readonly Mistake[] = [
   },
   {
     name: 'unknown kinds are compared',
-    story: 'exchanges nothing when a member lacks a lasting kind',
+    story: 'exchanges nothing when a member lacks a lasting kind, and the pub keeps all boxes',
     patches: [replace('whether kinds are equal', () => () => true)]
   },
   {

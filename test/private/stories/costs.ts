@@ -60,10 +60,11 @@ async function withOldApp(circle: Circle, write: (store: Store) => unknown): Pro
 
 const countReader = (store: Store): unknown => store.use(distinct, 'readers').add(store.host)
 
-function besideOldApp(write: (store: Store) => unknown): Story {
+function besideOldApp(write: (store: Store) => unknown, dropsForget = false): Story {
   return {
     right: { hasExchanged: false, pending: [] },
     async play(circle) {
+      circle.dropsForget = dropsForget
       const [ann, old, pub] = await withOldApp(circle, write)
       const note = (store: Store): unknown => store.register(store.host).write(store.now())
       for (const acts of [{}, { during: note }, { before: note }, {}]) {
@@ -137,6 +138,7 @@ export const costStories = {
   },
 
   'exchanges nothing when a member lacks a lasting kind': besideOldApp(countReader),
+  'exchanges nothing when a member lacks a lasting kind, and the pub keeps all boxes': besideOldApp(countReader, true),
   'does not exchange all when a member lacks an expiring kind': besideOldApp((store) => {
     return store.use(expiringRegister, 'turn').write(store.host, { ttlMs: hour })
   }),

@@ -84,6 +84,7 @@ export const honestStories = {
   'needs no session at a reconnect when members have dropped cells that the pub keeps': {
     right: [],
     async play(circle) {
+      circle.dropsForget = true
       const [ann, bob, pub] = await circle.three()
       await circle.use(ann, (store) => ['a', 'b', 'c'].forEach((one) => store.set('list').add(one)))
       for (const member of [ann, bob]) await circle.visit(member, pub)

@@ -25,6 +25,8 @@ const kinds = [distinct, expiringCounter, expiringRegister, slidingWindow]
 export class Circle {
   /** What members have sent, as JSON. */
   sent = ''
+  /** Makes pubs keep superseded boxes, as those up to 0.18.0 do. */
+  dropsForget = false
 
   private constructor(
     readonly world: World,
@@ -71,6 +73,7 @@ export class Circle {
 
   connect(member: Host, pub: Host, { up, down, ...wire }: Lies = {}): Wire {
     const watch = (tap = up?.()): Tap => (message) => {
+      if (this.dropsForget && 'forget' in message) return []
       this.sent += JSON.stringify(message)
       return tap?.(message) ?? [message]
     }
