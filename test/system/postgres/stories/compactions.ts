@@ -2,13 +2,78 @@
  * Stories of compactions.
  */
 import assert from 'node:assert/strict'
-import { add, atEach, atNext, broken, direct, inRoom, takeCalls, type Fleet, type Story } from '../fleet.js'
+import {
+  add,
+  atEach,
+  atNext,
+  broken,
+  direct,
+  groupRoom,
+  inRoom,
+  takeCalls,
+  type Fleet,
+  type Server,
+  type Story
+} from '../fleet.js'
 
 async function logBytes(fleet: Fleet): Promise<number> {
   return Number((await fleet.sql('select sum(length(body)) from log'))[0]?.['sum'])
 }
 
+/** Ann has written two large values of a group. `remove` lets Bob delete one, and `largeAt` counts those that a server holds. */
+async function groupAt(fleet: Fleet, server: Server) {
+  const [ann, bob] = [await fleet.user(), await fleet.user()]
+  await inRoom(ann, (store) => ['one', 'two'].forEach((name) => store.register(name).write('x'.repeat(9_000))), groupRoom)
+  await inRoom(bob, () => {}, groupRoom)
+  for (const user of [ann, bob]) await fleet.visit(user, server)
+  const remove = async (name: string): Promise<void> => {
+    await inRoom(bob, (store) => store.delete({ kind: 'register', name }), groupRoom)
+    await fleet.visit(bob, server)
+  }
+  const largeAt = (one: Server) => inRoom(one, (store) => Math.floor(store.statistics().bytes / 12_000), groupRoom)
+  return { bob, remove, largeAt }
+}
+
 export const compactions = {
+  async "removes a group's deleted value from the table, and from a server that no member visits"(fleet) {
+    const [a, b] = [await fleet.server(), await fleet.server()]
+    const { remove, largeAt } = await groupAt(fleet, a)
+    const store = await a.open(groupRoom)
+    await b.open(groupRoom)
+    await remove('one')
+    await store.compact()
+    for (const server of [b, a]) await server.feed.poll().then(() => fleet.sleep(500))
+    assert.deepEqual([await largeAt(a), await largeAt(b), await largeAt(await fleet.server())], [1, 1, 1])
+  },
+
+  async "removes a group's value from the table when it is deleted within a compaction"(fleet) {
+    const server = await fleet.server()
+    const { bob, remove, largeAt } = await groupAt(fleet, server)
+    const [store, bobs] = [await server.open(groupRoom), await bob.open(groupRoom)]
+    await remove('one')
+    const dial = fleet.dial(bob, server)
+    await dial.synced()
+    atNext(server, 'scrub', (send) => (bobs.delete({ kind: 'register', name: 'two' }), fleet.sleep(1_000).then(send)))
+    await store.compact()
+    await dial.synced()
+    dial.cut()
+    await store.compact()
+    assert.deepEqual([await largeAt(server), await largeAt(await fleet.server())], [0, 0])
+  },
+
+  async "keeps a group's value at a server that has it when the table is restored without it"(fleet) {
+    const server = await fleet.server()
+    const first = await fleet.user()
+    await server.open(groupRoom)
+    await add(first, 'early', groupRoom)
+    await fleet.visit(first, server)
+    const restore = await fleet.backup()
+    const { largeAt } = await groupAt(fleet, server)
+    await restore()
+    await inRoom(server, (store) => store.compact(), groupRoom)
+    assert.deepEqual([await largeAt(server), await largeAt(await fleet.server())], [2, 2])
+  },
+
   async 'keeps a row that arrives within a compaction'(fleet) {
     const [a, b] = [await fleet.server(), await fleet.server()]
     await add(a, '1')
