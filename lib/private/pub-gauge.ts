@@ -7,7 +7,7 @@ import type { Core } from '../host/core/core.js'
 import type { Gauge } from '../protocol/wire/message.js'
 import { defaultBytesMax } from './pub-room-options.js'
 
-/** Deleting frees little at a pub, so all that it holds counts toward the alarm. */
+/** A pub cannot tell tombstones from values, so all that it holds counts toward the alarm. */
 const fillingPercent = 50
 
 export class PubGauge {
@@ -37,7 +37,7 @@ export class PubGauge {
     if (percent === this.#percent || percent < fillingPercent) return
     this.#percent = percent
     const message = `the group of "${replica.own.host}" uses ${percent} % of its pub's bytesMax ${max}. ` +
-      'At the limit, the pub refuses writes. Deleting frees little there: raise the limit at the pub, or renew the group.'
+      'At the limit, the pub refuses writes. Delete large values, raise the limit at the pub, or renew the group.'
     history.report({ limit: 'bytesMax', max, used, history: Math.min(used, history.statistics().historyBytes), message }, used)
   }
 

@@ -14,7 +14,7 @@ export const supersededMistakes: readonly Mistake[] = [
   },
   {
     name: 'a deleted box is named only when the pub has its deletion',
-    story: 'frees the space of a deleted value when small boxes have filled the pub',
+    story: 'frees the space of a deleted value when the pub has none for the deletion',
     patches: [replace('whether a winner holds up the forgetting', () =>
       function({ author, seq }) {
         return this['session'].peer?.covers(author, seq) !== true
