@@ -34,7 +34,7 @@ test('reports no error when a group that has ended still holds replaced text', (
 }))
 
 test(
-  'keeps about 5 kB at the pub when one member has edited a row twice, and another deletes it',
+  'keeps about 4 kB at the pub when one member has edited a row twice, and another deletes it',
   slow,
   (t) => play(async (world) => {
     const { ann, id, link } = await world.family()
@@ -53,9 +53,23 @@ test(
       anns.delete(row)
     }
     await world.sleep(5_000)
-    t.equal(Math.round((rooms.statistics().bytes - before) / count / 1_000), 5)
+    t.equal(Math.round((rooms.statistics().bytes - before) / count / 1_000), 4)
   })
 )
+
+test("keeps about 1 kB at the pub when a member deletes another member's large row", slow, (t) =>
+  play(async (world) => {
+    const { ann, id, link } = await world.family()
+    const bob = await world.member('bob', link)
+    const anns = records(await ann.groups.open(id), 'card/')
+    const bobs = records(await bob.groups.open(id), 'card/')
+    const before = world.pub.rooms.statistics().bytes
+    const rows = Array.from({ length: 20 }, () => anns.insert({ text: 'x'.repeat(8_000) }))
+    await world.sleep(5_000)
+    for (const row of rows) bobs.delete(row)
+    await world.sleep(5_000)
+    t.equal(Math.round((world.pub.rooms.statistics().bytes - before) / rows.length / 1_000), 1)
+  }))
 
 for (const call of ['copy', 'renew'] as const) {
   test(`keeps the IDs, edits and order of rows after ${call}`, (t) => play(async (world) => {
