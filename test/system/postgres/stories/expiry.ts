@@ -2,8 +2,9 @@
  * Stories of names that expire, and of wrong clocks.
  */
 import assert from 'node:assert/strict'
+import { modes } from '../../../promises/world/modes.js'
 import { hour, minute } from '../../../promises/world/time.js'
-import { add, allModes, atEach, atNext, broken, count, direct, elements, inRoom } from '../fleet.js'
+import { add, allModes, atEach, atNext, broken, count, direct, elements, groupRoom, inRoom } from '../fleet.js'
 import type { Fleet, Server, Story } from '../fleet.js'
 
 async function addUntil(server: Server, element: string, expire: number): Promise<void> {
@@ -62,6 +63,18 @@ export const expiry = {
     store.counter('n').increment(1, { expire: fleet.now() + minute })
     await fleet.sleep(2_000)
     assert.deepEqual([store.counter('n').value, await count(await fleet.server())], [1, 1])
+  },
+
+  async "keeps two uses of a name apart when it reads the log again as a group's member"(fleet) {
+    const start = () => fleet.server({ options: (name) => modes.group.optionsOf('pub', 'user', name) })
+    const [a, b] = [await start(), await start()]
+    await inRoom(a, (store) => store.counter('n').increment(10, { expire: fleet.now() + minute }), groupRoom)
+    fleet.jumpedMs += 3 * hour
+    const store = await b.open(groupRoom)
+    atNext(b, 'add', broken)
+    store.counter('n').increment(1, { expire: fleet.now() + minute })
+    await fleet.sleep(2_000)
+    assert.deepEqual([store.counter('n').value, await count(await start(), groupRoom)], [1, 1])
   },
 
   async 'keeps a deletion when its name is extended'(fleet) {
