@@ -152,7 +152,7 @@ export const mutations: Record<string, [Patch, foundBy: keyof typeof stories]> =
   ],
   'ended uses are replayed': [
     replace('whether a use has ended', () => () => false),
-    'keeps two uses of a name apart, also when it reads the log again'
+    "keeps two uses of a name apart when it reads the log again as a group's member"
   ],
   'events are dropped before their append': [
     replace('whether an event waits', () => () => false),
