@@ -50,3 +50,17 @@ test('is ready with its pub when a new stream is cut, refuses the room, or stops
     t.equal(await waiting, 'ready', how)
   }
 })
+
+test('rejects ready and settled when the rooms close before a second pub has answered', async (t) => {
+  for (const call of ['ready', 'settled'] as const) {
+    const { world, phone, friend, room } = await inSync()
+    const wire = world.connect(phone, friend)
+    if (call === 'settled') await world.wait(room.ready())
+    wire.stall()
+    room.counter('salad').increment()
+    const outcome = room[call]().then(() => 'resolved', ({ code }: { code: string }) => code)
+    await world.wait(room.settled({ peers: 1 }))
+    await world.wait(phone.rooms.close())
+    t.equal(await outcome, 'ERR_CLOSED', call)
+  }
+})
