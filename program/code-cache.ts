@@ -26,9 +26,10 @@ export function evaluate(filename: string, name: string): unknown {
   const build = source.slice(0, source.indexOf('\n'))
   const folder = `${ownFolder()}-code`
   const path = join(folder, name)
+  // Under --permission, even a look at the folder may throw.
+  const isOff = process.env.NODE_DISABLE_COMPILE_CACHE !== undefined || Object.hasOwn(process, 'permission')
   // A logout removes the parent folder, which a cache must not bring back.
-  const isUsable = process.env.NODE_DISABLE_COMPILE_CACHE === undefined && existsSync(dirname(folder)) &&
-    makeFolder(folder) === null
+  const isUsable = !isOff && existsSync(dirname(folder)) && makeFolder(folder) === null
   const cachedData = isUsable ? read(path, build) : undefined
   const script = new Script(source, { filename, cachedData })
   if (isUsable && script.cachedDataRejected !== false) {
