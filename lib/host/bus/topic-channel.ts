@@ -1,7 +1,7 @@
 /**
  * Publishes and subscribes to the events of one topic, for floods and buses.
  */
-import { closedError, misuse } from '../../base/errors.js'
+import { closedError, GossipError, misuse, shown } from '../../base/errors.js'
 import { Delivery } from '../../protocol/events/delivery.js'
 import { emit } from '../../protocol/events/emit.js'
 import type { DeliveryOptions, TopicReader } from '../../protocol/events/topic-readers.js'
@@ -10,6 +10,7 @@ import type { Topic } from '../../protocol/events/topic.js'
 import { flawIn, textOf } from '../../base/json.js'
 import { eventKind } from '../../protocol/kinds/event.js'
 import type { Core } from '../core/core.js'
+import type { SettledOptions } from '../waits/settled.js'
 
 export type ChannelOptions = DeliveryOptions & {
   /** How many events are kept for disconnected hosts. */
@@ -59,6 +60,19 @@ export class TopicChannel {
       throw misuse(`${flaw}, and events carry JSON of at most ${bodyBytesMax} bytes and ${depthMax} levels`)
     }
     return emit(events, this.#topic, replica.kind(eventKind), text, this.options.lifeMs)
+  }
+
+  /** Like the core's `settled`, but a host that has missed an event does not count as having confirmed. */
+  async settled(options: SettledOptions): Promise<string[]> {
+    const missedBy = this.#topic.missed.watch()
+    const confirmed = await this.core.settled(options)
+    const missed = missedBy(confirmed)
+    const hosts = confirmed.filter((host) => !missed.includes(host))
+    if (hosts.length >= (typeof options.peers === 'number' ? Math.min(options.peers, confirmed.length) : confirmed.length))
+      return hosts
+    const problem = `${shown(this.core.host)} has dropped events from its buffer before peer ${shown(missed[0])} had them`
+    const remedy = 'Await drained() when emit returns false, or make the buffer larger.'
+    throw new GossipError('ERR_UNSENT', `${problem}. That peer has only the later events. ${remedy}`)
   }
 
   /** Resolves once `emit` would return true, or this channel is closed. */

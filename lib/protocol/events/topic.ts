@@ -25,6 +25,7 @@ import { isSame, type Change } from '../log/change.js'
 import type { Seq } from '../log/seq-set.js'
 import type { RankIndex } from '../log/rank-index.js'
 import type { Replica } from '../replica/replica.js'
+import { MissedEvents } from './missed-events.js'
 
 /**
  * A position in an author's events: the event's number (null if unknown) and its sequence number.
@@ -116,6 +117,7 @@ export class Topic {
    * may emit again.
    */
   readonly progress = new LazyMap<string, Progress>()
+  readonly missed: MissedEvents
 
   /**
    * `all` lists this host's topics. The first one has the `name` null, and collects the events of
@@ -123,6 +125,7 @@ export class Topic {
    */
   constructor(readonly replica: Replica, readonly name: string | null, private readonly all: readonly Topic[]) {
     this.max = replica.limits.bufferMax
+    this.missed = new MissedEvents(replica)
   }
 
   /** The number of this host's own latest event; 0 before the first. */
