@@ -27,7 +27,7 @@ const demo = spawn(process.execPath, [
   '12',
   '--corpus',
   join(root, 'node_modules')
-], { env, stdio: ['ignore', 'pipe', 'inherit'] })
+], { env: { ...env, NODE_PATH: join(root, 'node_modules') }, stdio: ['ignore', 'pipe', 'inherit'] })
 
 /** The address of the page. */
 function opened() {

@@ -22,10 +22,9 @@ import { Client, type ClientOptions } from './page/client.js'
  * ```ts
  * import { createClient } from 'pull-gossip/client'
  * import { createNode } from 'pull-gossip/node'
- * import { WebSocket } from 'ws' // A page has its own.
  *
  * const server = createNode({ host: 'web', journal: 'web-data', listen: 'ws://127.0.0.1:4000' })
- * const client = createClient({ connect: 'ws://127.0.0.1:4000', WebSocket })
+ * const client = createClient({ connect: 'ws://127.0.0.1:4000' })
  * client.counter('votes').increment()
  * await client.settled()
  * console.log(server.store.counter('votes').value) // prints: 1

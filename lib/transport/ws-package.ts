@@ -1,8 +1,31 @@
-/** Loads the package `ws`, which users install themselves. */
+/** Loads the package `ws` at its first use, and has the options with which it dials. */
+import type { ClientOptions } from 'ws'
 import { GossipError } from '../base/errors.js'
+import { limits } from '../base/limits.js'
+import { agentFor, proxyFor } from './proxy.js'
+
+/** Time for each address of a name before Node tries the next. Node's default is too short. */
+const attemptMsMax = 2_000
 
 /** Defined only in code that webpack has bundled. */
 declare const __webpack_require__: unknown
+
+/**
+ * Returns the options for a dial. They have an `agent` if the environment names a proxy, and `signal` aborts its tunnel.
+ *
+ * @throws GossipError `ERR_OPTION` if the proxy's address is invalid.
+ */
+export function dialOptions(url: URL, ca: Buffer | undefined, signal: AbortSignal): ClientOptions {
+  const proxy = proxyFor(url)
+  const options = {
+    ca,
+    maxPayload: limits.frameBytesMax,
+    perMessageDeflate: false,
+    autoSelectFamilyAttemptTimeout: attemptMsMax,
+    agent: proxy === null ? undefined : agentFor(proxy, url, ca, signal)
+  }
+  return options
+}
 
 /** Imports the package `ws`. Throws `ERR_OPTION` with a remedy if that fails. */
 export async function loadWs(): Promise<typeof import('ws')> {
@@ -17,15 +40,8 @@ export async function loadWs(): Promise<typeof import('ws')> {
   }
 }
 
-/**
- * Returns the package. Throws if it is too old, or if a bundler has broken it.
- *
- * package.json names no version of `ws`. If it did, npm would ask a registry for `ws` at every
- * install, and wait a minute when offline. The signature avoids the types of `ws`, because users
- * compile this declaration without them.
- */
+/** Returns the package. Throws if a bundler has broken it. */
 export function checkWs<Package extends object>(ws: Package): Package {
-  if (!('WebSocketServer' in ws)) throw new Error('it is older than version 8')
   const { Sender } = ws as { Sender?: { frame?: (data: Uint8Array, options: object) => unknown } }
   try {
     // `ws` calls `bufferutil` for masked frames of 48 bytes or more. Bun's `ws` has no `frame`.
@@ -40,8 +56,8 @@ export function checkWs<Package extends object>(ws: Package): Package {
 /**
  * Returns the remedy for a failed import of `ws`.
  *
- * The package may be installed and still fail: a bundler may have inlined it in a form that cannot
- * run, or put it into a file that was not deployed.
+ * A bundle may have been deployed without the package. A bundler may also have inlined it in a form
+ * that cannot run, or put it into a file that was not deployed.
  */
 export function remedyOf({ message }: Error): string {
   if (/^Cannot find (module|package) 'ws'/.test(message)) return 'npm install ws'

@@ -40,12 +40,14 @@ export function install(what, project, options = '--offline') {
     return installed
   }
   writeFileSync(join(project, 'package.json'), JSON.stringify({ private: true }))
+  // The dependency comes from this checkout, so that no registry is needed.
+  const [ws] = JSON.parse(sh(`npm pack --ignore-scripts --json ${JSON.stringify(join(root, 'node_modules/ws'))}`, project))
   sh(
-    `npm install ${options} --no-audit --no-fund ${JSON.stringify(what)}`,
+    `npm install ${options} --no-audit --no-fund ${JSON.stringify(what)} ./${ws.filename}`,
     project,
     certificates ? { ...cleanEnv, NODE_EXTRA_CA_CERTS: certificates } : cleanEnv
   )
   const { packages } = JSON.parse(readFileSync(join(project, 'node_modules/.package-lock.json'), 'utf8'))
-  assert.deepEqual(Object.keys(packages), ['node_modules/pull-gossip'], 'more was installed than this package')
+  assert.deepEqual(Object.keys(packages), ['node_modules/pull-gossip', 'node_modules/ws'], 'more was installed than is needed')
   return installed
 }

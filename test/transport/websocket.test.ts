@@ -242,19 +242,13 @@ test('pauses sending while bufferedAmount is high, and allows more when each pau
   t.equal(await inTime('upstream was aborted', aborted.promise), true)
 })
 
-test('refuses a package ws older than version 8', async (t) => {
-  const ws = await import('ws')
-  t.equal(checkWs(ws), ws)
-  t.throws(() => checkWs({ WebSocket: ws.WebSocket } as unknown as typeof ws), /^Error: it is older than version 8$/)
-})
-
 test('names the remedy when a bundler has replaced bufferutil with an empty module', (t) => {
   const Sender = {
     frame: () => {
       throw new TypeError('b.mask is not a function')
     }
   }
-  t.throws(() => checkWs({ WebSocketServer: {}, Sender }), /empty bufferutil.*serverExternalPackages/)
+  t.throws(() => checkWs({ Sender }), /empty bufferutil.*serverExternalPackages/)
   t.end()
 })
 

@@ -60,7 +60,8 @@ function createProject(): string {
   const folder = scratchFolder()
   install(process.env['TARBALL'] ?? pack(folder), folder)
   for (const name of readdirSync(frameworks)) {
-    if (!name.startsWith('.')) symlinkSync(join(frameworks, name), join(folder, 'node_modules', name), 'junction')
+    if (!name.startsWith('.') && name !== 'ws')
+      symlinkSync(join(frameworks, name), join(folder, 'node_modules', name), 'junction')
   }
   return folder
 }

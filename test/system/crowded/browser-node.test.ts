@@ -2,7 +2,7 @@
  * Runs the scripts of docs/guide/browsers.md, and of the other pages on stores in a page, in a headless Chromium.
  * They are bundled from the installed package, and connect to a host in Node over `wss://`.
  */
-import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -49,7 +49,6 @@ async function installed(): Promise<
   ) ?? []
   const project = join(folder, 'project')
   const home = install(process.env['TARBALL'] ?? pack(folder), project)
-  symlinkSync(fileURLToPath(new URL('../../../node_modules/ws', import.meta.url)), join(home, '../ws'))
   const [, spender = ''] =
     /^```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../../docs/reference/budgets.md', import.meta.url), 'utf8')) ?? []
   const client = counter.replace('ws://localhost:8080/gossip', '/gossip')

@@ -38,7 +38,7 @@ function projectFolder(): string {
   if (project !== undefined) return project
   const folder = project = scratchFolder()
   install(process.env['TARBALL'] ?? pack(folder), folder)
-  for (const name of ['pg', 'ws']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
+  symlinkSync(join(root, 'node_modules/pg'), join(folder, 'node_modules/pg'), 'junction')
   return folder
 }
 

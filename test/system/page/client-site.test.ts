@@ -86,8 +86,8 @@ async function rank(t: Test, ann: Page, bob: Page): Promise<void> {
 
 test('pins the versions that the tests use', (t) => {
   const [site, ours] = [example, root].map((place) => JSON.parse(readFileSync(join(place, 'package.json'), 'utf8')) as Manifest)
-  const { esbuild, ws } = ours?.devDependencies ?? {}
-  t.deepEqual(site?.dependencies, { esbuild, 'pull-gossip': 'file:../..', ws })
+  const { esbuild } = ours?.devDependencies ?? {}
+  t.deepEqual(site?.dependencies, { esbuild, 'pull-gossip': 'file:../..' })
   t.end()
 })
 

@@ -28,7 +28,6 @@ let bundled: Promise<Pages> | undefined
 async function bundleOnce(): Promise<Pages> {
   install(process.env['TARBALL'] ?? pack(project), project)
   for (const name of ['react', 'react-dom']) symlinkSync(join(runtimes, name), join(project, 'node_modules', name), 'junction')
-  symlinkSync(join(root, 'node_modules/ws'), join(project, 'node_modules/ws'), 'junction')
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }')
   copyFileSync(join(root, 'test/system/page/rooms-pub.mjs'), join(project, 'pub.js'))
   const docs = ['rooms', 'offline'].map((page) => readFileSync(join(root, `docs/guide/${page}.md`), 'utf8')).join('\n')

@@ -30,7 +30,6 @@ const project = scratchFolder()
 
 if (!skip) {
   install(process.env['TARBALL'] ?? pack(project), project)
-  symlinkSync(join(root, 'node_modules/ws'), join(project, 'node_modules/ws'), 'junction')
   for (const name of ['react', 'react-dom', 'zone.js'])
     symlinkSync(join(here, 'node_modules', name), join(project, 'node_modules', name), 'junction')
   for (const name of ['smoke.mjs', 'zone.mjs']) copyFileSync(join(here, name), join(project, name))

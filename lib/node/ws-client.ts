@@ -1,0 +1,28 @@
+/**
+ * The entry `pull-gossip/client` as Node gets it (scripts/node-bundles.mjs). It dials with the package `ws`.
+ *
+ * Node's own WebSocket cannot be terminated, so a frozen server keeps the process alive after `close`.
+ * It also sends each new dial over its pooled HTTP/2 connection, even if that is the one that has died.
+ */
+import type { Schema } from '../base/schema.js'
+import { realTime } from '../base/time.js'
+import { dialOptions, loadWs } from '../transport/ws-package.js'
+import { Client, type ClientOptions } from '../client/page/client.js'
+import type { ClientSocketClass, Scope } from '../client/page/globals.js'
+
+/** client/create.ts has the documentation. A window with Node's modules, as in Electron, keeps its own WebSocket, and so its cookies. */
+export function createClient<S extends Schema = Schema>(options: ClientOptions = {}): Client<S> {
+  const scope: Scope = globalThis
+  return new Client<S>(options, scope, realTime, scope.location === undefined ? { load } : scope.WebSocket)
+}
+
+async function load(): Promise<ClientSocketClass> {
+  const { WebSocket } = await loadWs()
+  return class extends WebSocket {
+    constructor(url: string, protocol: string) {
+      const dial = new AbortController()
+      super(url, protocol, dialOptions(new URL(url), undefined, dial.signal))
+      this.once('close', () => dial.abort())
+    }
+  }
+}
