@@ -243,7 +243,9 @@ async function playBus(event: keyof BusEvents, call: (hall: Hall) => unknown): P
   const [bus, other] = [createBus({ host: 'a', echo: true, ...bounds }), createBus({ host: 'b', ...bounds })]
   const faults = new Set<string>()
   const recordError = (error: unknown): void => {
-    if (isGossipError(error) ? !refusals.has(error.code) : error !== planned) faults.add(String(error))
+    // This bus drops events while its peer is away, which `settled` reports.
+    if (isGossipError(error) ? !refusals.has(error.code) && error.code !== 'ERR_UNSENT' : error !== planned)
+      faults.add(String(error))
   }
   const hall: Hall = { bus, other, cut: () => {} }
   bus.stream.on('error', recordError)

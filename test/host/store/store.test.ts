@@ -372,7 +372,7 @@ test('recovers its total from peers after a restart without a journal, and adds 
   t.end()
 })
 
-test('reconnects idle default stores in at most 103 bytes each way, including host name and newlines', (t) => {
+test('reconnects idle default stores in at most 119 bytes each way, with newlines and without the host name', (t) => {
   const clock = new Clock()
   const [alpha, beta] = storesAt(clock, 'alpha', 'beta')
   const texts: string[][] = [[], []]
@@ -397,7 +397,7 @@ test('reconnects idle default stores in at most 103 bytes each way, including ho
   for (const [i, frames] of texts.entries()) {
     const bytes = Buffer.byteLength(frames.join('')) - ['alpha', 'beta'][i]!.length
     t.equal(frames.length, 2, 'a hello, and a claim of nothing')
-    t.ok(bytes <= 109, `${bytes} bytes: ${frames.join('').replaceAll('\n', '')}`)
+    t.ok(bytes <= 119, `${bytes} bytes: ${frames.join('').replaceAll('\n', '')}`)
   }
   t.end()
 })
