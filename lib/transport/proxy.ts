@@ -90,11 +90,7 @@ function peerOf({ hostname }: URL): { host: string; servername: string } {
   return { host, servername: isIP(host) === 0 ? host : '' }
 }
 
-/**
- * Returns an agent that connects to `target` through the proxy.
- *
- * `ws` before 8.17 ignores its option `createConnection`, and would bypass the proxy.
- */
+/** Returns an agent that connects to `target` through the proxy. */
 export function agentFor(proxy: URL, target: URL, ca: Buffer | undefined, signal: AbortSignal): Agent {
   const agent = new (target.protocol === 'wss:' ? https() : http()).Agent()
   return Object.assign(agent, { createConnection: tunnel(proxy, target, ca, signal) })

@@ -6,6 +6,7 @@ import { createServer, type IncomingMessage } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import test, { type Test } from 'tape'
+import { createClient } from '../../lib/node/ws-client.js'
 import { ws } from '../../lib/entries/node.js'
 import { proxyFor } from '../../lib/transport/proxy.js'
 import { carriers } from '../support/carriers.js'
@@ -90,4 +91,18 @@ test('uses a proxy only when it is switched on and NO_PROXY does not cover the a
   }
   t.throws(() => isProxied('wss://a.test', { HTTPS_PROXY: 'socks5://proxy.test' }), /ERR_OPTION: HTTPS_PROXY must be a URL/)
   t.end()
+})
+
+test('dials through the proxy when a client runs in Node', async (t) => {
+  const hub = nodeOf(t, 'hub', { listen: 'ws://127.0.0.1:0' })
+  await hub.ready()
+  const asked: unknown[] = []
+  await useProxy(t, (request, socket) => {
+    asked.push(`ws://${request.url}`)
+    forward(request, socket)
+  })
+  const client = createClient({ connect: hub.info() ?? '' })
+  await client.ready()
+  await client.close()
+  t.deepEqual(asked, [hub.info()])
 })
