@@ -8,7 +8,7 @@ import { Chance } from '../../../lib/sim/chance.js'
 import { Shelf } from '../../../lib/sim/journal.js'
 import { Clock } from '../../support/clock.js'
 import { join, storeAt } from '../../support/stores.js'
-import { thrown } from '../../support/thrown.js'
+import { codeOf, thrown } from '../../support/thrown.js'
 
 const [second, minute, hour] = [1_000, 60_000, 3_600_000]
 const limits = { pingMs: minute, timeoutMs: 5 * minute }
@@ -159,6 +159,19 @@ test("starts a counter from empty when only a visitor's clock is behind", (t) =>
   pair.clock.run(65 * minute)
   t.equal(pair.count(pair.hub, 1), 1)
   t.end()
+})
+
+test('reports an unsent count as lost after its expiry, when the hub may have kept the counter alive', async (t) => {
+  const pair = new Pair()
+  pair.stop()
+  pair.edge = storeAt(pair.clock, 'job', { limits, expect: ['hub'] })
+  pair.connect()
+  pair.count(pair.edge, 1)
+  pair.cut()
+  pair.count(pair.edge, 1, 3 * hour)
+  const closing = pair.edge.close().then(() => null, codeOf)
+  pair.clock.run(2 * minute)
+  t.equal(await closing, 'ERR_UNSENT')
 })
 
 test('refuses to add to an expired distinct count, which only extend brings back', (t) => {
