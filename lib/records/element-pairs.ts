@@ -14,7 +14,7 @@ type SignOf = (index: number) => unknown
  */
 export function originsOf(value: unknown[], before: unknown[], given: unknown, held: unknown): ElementPairs {
   const pairs = new ElementPairs(value, before)
-  // The schema may have sorted the given elements, and the caller may have reordered the held ones in place.
+  // The schema may have sorted the given elements.
   const objectAt = (objects: unknown, shown: unknown[], i: number): unknown => {
     return isEqual(ownField(objects, i), shown[i]) ? ownField(objects, i) : undefined
   }

@@ -10,9 +10,6 @@ import type { List } from './list.js'
 import type { HashSecret } from './port.js'
 import { isFieldKey, type FieldKey } from './row-selection.js'
 
-/** In a signed store, only so many elements of an array are keys. Strangers could fill the memory otherwise. */
-const signedKeysMax = 64
-
 export class FieldHasher {
   readonly #secret: HashSecret
   readonly #isSigned: boolean
@@ -31,7 +28,7 @@ export class FieldHasher {
     if (row?.fields === undefined) return []
     const { field } = this
     const value = field === '$by' && this.#isSigned ? this.list.authorAt(row.key) : shownField(row.fields, field)
-    const count = Array.isArray(value) ? Math.min(value.length, this.#isSigned ? signedKeysMax : Infinity) : 1
+    const count = Array.isArray(value) ? value.length : 1
     const hashes: number[] = []
     // One plain loop serves all values. With `filter` and `map`, V8 compiles the whole build twice.
     for (let i = 0; i < Math.max(count, 1); i += 1) {

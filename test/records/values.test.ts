@@ -2,14 +2,12 @@
  * Tests rows as apps pass them: with undefined fields, from imports, and modified in place.
  */
 import { deepStrictEqual } from 'node:assert'
-import { execFileSync } from 'node:child_process'
 import test, { type Test } from 'tape'
 import * as v from 'valibot'
 import { z } from 'zod'
 import { keyedId } from '../../lib/records/format.js'
 import { presence, records } from '../../lib/entries/records.js'
 import { Clock } from '../support/clock.js'
-import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'
 import { refuses } from '../support/thrown.js'
 import { warningsIn } from '../support/warnings.js'
@@ -64,36 +62,24 @@ test('refuses at once, and names the part, when a row is not JSON', async (t) =>
   t.throws(() => dated.insert({ due: new Date() }), /ERR_OPTION.*due is a Date.*getTime/)
 })
 
-test('keeps the first row of a blank key, and warns once, when a program ensures that row twice in a turn', async (t) => {
-  for (const key of ['', ' ']) {
-    const { list, warnings } = start(t)
-    const ids = [1, 2, 3].map((createdAt) => list.insert({ title: 'Root', createdAt }, { key }))
-    t.deepEqual(list.value, [{ id: ids[2], title: 'Root', createdAt: 1 }])
-    t.equal(warnings().length, 1)
+test('refuses an insert whose key a different row of the same import has, also in a later turn', async (t) => {
+  for (const key of ['', ' ', 'a@example.org']) {
+    const { clock, list } = start(t)
+    const id = list.insert({ title: 'Ann' }, { key })
+    refuses(t, () => list.insert({ title: 'Bob' }, { key }), 'ERR_OPTION', 'in the same turn')
+    clock.run(10)
+    refuses(t, () => list.insert({ title: 'Cy' }, { key }), 'ERR_OPTION', 'later')
+    t.deepEqual([list.insert({ title: 'Ann' }, { key }), titles(list)], [id, 'Ann'], 'the same row passes')
   }
 })
 
-test('warns once when an import has different rows with one key, also in different turns', async (t) => {
-  for (const key of ['', 'a@example.org']) {
-    const { clock, list, warnings } = start(t)
-    for (const title of ['Ann', 'Bob', 'Cy']) {
-      list.insert({ title }, { key })
-      clock.run(10)
-    }
-    t.deepEqual([titles(list), warnings().map((text) => text.includes(`its key "${key}"`))], ['Ann', [true]])
-  }
+test('refuses an insert when the row of its blank key was deleted', async (t) => {
+  const { list } = start(t)
+  list.delete(list.insert({ title: 'Ann' }, { key: '' }))
+  t.throws(() => list.insert({ title: 'Bob' }, { key: '' }), /ERR_OPTION.*deleted row/)
 })
 
-test('warns again when a later import drops rows, also because the row of its blank key was deleted', async (t) => {
-  const { clock, list, warnings } = start(t)
-  const [id = ''] = ['Ann', 'Bob'].map((title) => list.insert({ title }, { key: '' }))
-  list.delete(id)
-  clock.run(60_000)
-  for (const title of ['Cy', 'Di']) list.insert({ title }, { key: '' })
-  t.deepEqual(warnings().map((text) => /a (\w+) row has its key/.exec(text)?.[1]), ['different', 'deleted'])
-})
-
-test('does not warn when a default row is edited, has a random default, or is from an earlier release', async (t) => {
+test('accepts a repeated insert when a default row is edited, has a random default, or is from an earlier release', async (t) => {
   const { clock, store, warnings } = start(t)
   store.register(`row/${keyedId('todo', 0)}`).write({ title: 'Todo' })
   clock.run(1_000)
@@ -119,32 +105,25 @@ test('stores a field whose name is too long to edit, warns once, and refuses onl
   t.deepEqual(cellsOf(store), before)
 })
 
-/** The warning comes once in a process, so each program gets its own. */
-function outputOf(program: string): string {
-  const code = `
-    import { createStore } from './index.ts'
-    import { records } from './lib/entries/records.ts'
-    process.emitWarning = (text) => console.log(/in place/.test(text) ? 'warned' : text)
-    const store = createStore({ host: 'ann' })
-    const list = records(store, 'row/')
-    const id = list.insert({ card: { tags: ['b', 'a'] } })
-    const { card } = list.get(id)
-    ${program}
-    await store.close()`
-  const cwd = new URL('../..', import.meta.url)
-  return execFileSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', code], { cwd, encoding: 'utf8' })
-}
-
-test("warns once, and goes on, when a row's array or object is modified in place", slow, async (t) => {
-  t.equal(outputOf('console.log(card.tags.sort().join()); card.tags.push("c")'), 'warned\na,b\n')
-  t.equal(outputOf('card.x = 1; list.update(id, { title: "" }); console.log(list.get(id).card.x)'), 'warned\nundefined\n')
-  t.equal(outputOf('card.x = [...card.tags].sort(); list.update(id, { card }); console.log(list.get(id).card.x.join())'), 'a,b\n')
+test('throws when an array or object inside a row is modified in place', async (t) => {
+  const { store } = start(t)
+  for (const schema of [undefined, z.object({ card: z.object({ tags: z.array(z.string()) }) })]) {
+    const list = records<{ card: { tags: string[] } }>(store, 'row/', schema)
+    const given = { card: { tags: ['b', 'a'] } }
+    const id = list.insert(given)
+    const { card } = list.get(id) ?? given
+    for (const change of [() => card.tags.push('c'), () => card.tags.sort(), () => card.tags = []]) t.throws(change, TypeError)
+    given.card.tags.push('c')
+    t.deepEqual(list.get(id), { id, card: { tags: ['b', 'a'] } })
+  }
 })
 
-test("does not warn when a draft or a copy of a row's array is modified, as Immer does", slow, async (t) => {
-  const draft =
-    'const copy = [...card.tags], draft = new Proxy(card.tags, { set: (_, key, value) => Reflect.set(copy, key, value) })'
-  t.equal(outputOf(`${draft}; draft.push('c'); console.log(copy.join(), card.tags.join())`), 'b,a,c b,a\n')
+test("leaves the app's own object unfrozen when a schema shows it as a default", async (t) => {
+  const tags = ['new']
+  const { store, list: raw } = start(t)
+  const list = records(store, 'row/', v.object({ tags: v.optional(v.unknown(), tags) }))
+  const id = raw.insert({})
+  t.deepEqual([Object.isFrozen(list.get(id)?.tags), Object.isFrozen(tags)], [true, false])
 })
 
 test('gives plain arrays that can be cloned, compared and stored again', async (t) => {
