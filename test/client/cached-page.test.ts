@@ -5,6 +5,7 @@
 import test from 'tape'
 import { mayEdit } from './edit-stories.js'
 import type { Storage } from './storage.js'
+import type { End } from './wire.js'
 import { World, type Page, type Server } from './world.js'
 
 type Scene = { world: World; a: Server; b: Server; storage: Storage; page: Page; other: Page }
@@ -99,6 +100,27 @@ test("lets a cached page's write to a register win against an earlier one when t
   next.end.release()
   await world.run(1_000)
   t.equal(server.node.store.register('title').value, 'new')
+})
+
+test("lets a page's second write to a register win when another tab sends its first after a slow dial", async (t) => {
+  const world = new World()
+  const [server, storage] = [world.server('a'), world.storage()]
+  const page = world.page({ route: () => undefined, storage })
+  await world.run(500)
+  page.client.register('title').write('first')
+  await page.hide('frozen')
+  const [near, far] = world.wire()
+  world.page({ route: () => ({ dial: () => near }), storage })
+  await world.run(1_000)
+  page.options.route = () => server
+  page.show()
+  page.client.register('title').write('second')
+  await world.run(4_000)
+  const late = server.dial({ client: 'default' }) as End
+  late.onData = (data) => data && far.send(Buffer.from(data).toString())
+  far.onData = (data) => data && late.send(Buffer.from(data).toString())
+  await world.run(10_000)
+  t.deepEqual([server.node.store.register('title').value, page.client.status.value.pending], ['second', 0])
 })
 
 test('sends the last writes of a page that is left during a search, except those that must wait', async (t) => {

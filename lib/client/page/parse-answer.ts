@@ -14,11 +14,12 @@ const { isArray } = Array
 /** Throws if the text is not JSON, or if a field that this version knows has a wrong form. */
 export function parseAnswer(text: string): Answer & Partial<Hello> {
   const message: Record<string, unknown> = { ...parseJson(text) as object }
-  const { visit, is = [], did = [], no = [], cannot = [], time = [0, 0] } = message
+  const { visit, is = [], did = [], no = [], cannot = [], raised = [], time = [0, 0] } = message
   const isValid = !isNestedBeyond(message, levelsMax) && hasValidNotes(message) && (visit === undefined || isHello(message)) &&
     areTuples(is, ([topic, , rows]) => isArray(topic) && areTuples(rows, (row) => isRow(topic[0], row))) &&
     areTuples(did, ([, last, code = '']) => (last === null || isNumber(last)) && isString(code)) &&
     areTuples(no, ([name, code]) => isString(name) && isString(code)) &&
+    areTuples(raised, ([name, stamp]) => isString(name) && isCount(stamp)) &&
     areTuples(cannot, ([, code]) => isString(code)) &&
     areTuples([time], ([askedAt, answeredAt]) => isNumber(askedAt) && isNumber(answeredAt))
   if (!isValid) throw new TypeError('a field has a wrong form')
