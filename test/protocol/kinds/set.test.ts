@@ -2,10 +2,13 @@
  * Tests the public handle of a set.
  */
 import * as fc from 'fast-check'
+import pull from 'pull-stream'
 import test from 'tape'
-import { Clock } from '../../support/clock.js'
+import type { ChangeView, Store } from '../../../index.js'
+import { meet } from '../../signed/hosts.js'
+import { Clock, runPromises } from '../../support/clock.js'
 import { character, holds } from '../../support/property.js'
-import { storeAt } from '../../support/stores.js'
+import { storeAt, storesAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'
 import { cellsOf, chain, kept, values } from './sets.js'
 
@@ -34,7 +37,7 @@ test('returns copies, so that callers cannot change the set through them', (t) =
   t.end()
 })
 
-test('writes nothing when a present element is added or an absent one is removed', (t) => {
+test('tells no listener when a host adds its element again or an absent one is removed', (t) => {
   const clock = new Clock()
   const [a, b] = chain(clock, 'α', 'β')
   const changes = kept(a)
@@ -49,6 +52,60 @@ test('writes nothing when a present element is added or an absent one is removed
   b.set('s').add('x')
   clock.run(500)
   t.equal(changes.length, 2)
+  t.end()
+})
+
+test('keeps an element when a host adds it again while another deletes it or clears the set', (t) => {
+  for (const remove of [(store: Store) => store.set('s').delete('x'), (store: Store) => store.set('s').clear()]) {
+    const clock = new Clock()
+    const [a, b] = storesAt(clock, 'α', 'β')
+    for (const element of ['x', 'x', 'y']) a.set('s').add(element)
+    meet(clock, a, b)
+    remove(b)
+    const heard = kept(b)
+    a.set('s').add('x')
+    t.deepEqual(a.set('s').values(), ['x', 'y'], 'the element keeps its place')
+    meet(clock, a, b)
+    t.deepEqual([a.set('s').has('x'), b.set('s').has('x'), heard.length], [true, true, 1])
+  }
+  t.end()
+})
+
+const listeners: Record<string, (store: Store, listener: () => void) => unknown> = {
+  "the set's change": (store, listener) => store.set('s').on('change', listener),
+  'subscribe': (store, listener) => store.set('s').subscribe(listener),
+  "the store's change": (store, listener) => store.on('change', listener),
+  "the store's changes()": (store, listener) => pull(store.changes({ live: true }), pull.drain(() => void listener())),
+  'a loop over changes()': async (store, listener) => {
+    for await (const _ of store.set('s').changes()) listener()
+  }
+}
+
+for (const [what, listen] of Object.entries(listeners)) {
+  test(`comes to rest when two hosts add their elements in a listener of ${what}`, async (t) => {
+    const clock = new Clock()
+    const stores = chain(clock, 'α', 'β')
+    let calls = 0
+    for (const store of stores) {
+      listen(store, () => {
+        if ((calls += 1) < 100) { for (const element of [store.host, 'both', 'both']) store.set('s').add(element) }
+      })
+    }
+    stores[0].set('s').add('first')
+    for (let i = 0; i < 100; i += 1) {
+      clock.run(100)
+      await runPromises()
+    }
+    t.deepEqual([calls < 20, values(stores[1])], [true, ['both', 'first', 'α', 'β']])
+  })
+}
+
+test('gives a repeated add to a reader of changes() that has not read the first', (t) => {
+  const store = storeAt(new Clock(), 'α')
+  for (const element of ['x', 'y', 'x']) store.set('s').add(element)
+  const parts: string[] = []
+  pull(store.changes(), pull.drain(({ part }: ChangeView) => void parts.push(part)))
+  t.deepEqual(parts, ['=y', '=x'])
   t.end()
 })
 
