@@ -16,9 +16,9 @@ export function folder(): string {
   return mkdtempSync(join(root, 'folder-'))
 }
 
-/** Lists a journal's folder. The note of the synced length has no fixed name, so its numbers are left out. */
+/** Lists a journal's folder, without the space for its next lock. The note of the synced length has no fixed name, so its numbers are left out. */
 export function namesIn(path: string): string[] {
-  return readdirSync(path).map((name) => name.replace(/-[\da-f]+-\d+$/, '')).sort()
+  return readdirSync(path).filter((name) => name !== 'lock.reserve').map((name) => name.replace(/-[\da-f]+-\d+$/, '')).sort()
 }
 
 export const batches = fc.array(

@@ -326,6 +326,20 @@ test('takes over a stale lock when the disk is full, and says to make room when 
   t.deepEqual(readdirSync(path), ['filler'], 'nothing is left of the attempt')
 })
 
+test('starts on a full disk, and serves reads, when the host was closed before', async (t) => {
+  const path = smallDisk(t, '64k')
+  if (path === null) return
+  const first = createStore({ host: 'alpha', journal: await openJournal(path) })
+  first.counter('calls').increment(5)
+  await first.close()
+  for (let start = 0; start < 2; start += 1) {
+    t.throws(() => writeFileSync(join(path, 'filler'), new Uint8Array(1 << 17)), /ENOSPC/)
+    const next = createStore({ host: 'alpha', journal: await openJournal(path) }).on('unwritable', () => {})
+    t.equal(next.counter('calls').value, 5)
+    await next.close()
+  }
+})
+
 const contained = ['-Urpf', '--mount-proc', '--kill-child', process.execPath]
 const unable = spawnSync('unshare', [...contained, '-e', '']).status === 0 ? false : 'no PID namespace can be made here'
 
