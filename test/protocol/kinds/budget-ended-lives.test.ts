@@ -12,6 +12,7 @@ import { Clock, doneIn, runPromises } from '../../support/clock.js'
 import { next, nodeOf } from '../../support/nodes.js'
 import { storeAt } from '../../support/stores.js'
 import { slow } from '../../support/slow.js'
+import { warningsIn } from '../../support/warnings.js'
 import { hosts } from './budget-hosts.js'
 
 test('transfers its rights to a peer when a host without a journal closes, and gets them back', async (t) => {
@@ -202,6 +203,24 @@ test('reclaims rights only once when a listener reclaims them too', (t) => {
   rights.reclaim()
   t.deepEqual(rights.value, { available: 20, left: 20 })
   t.end()
+})
+
+test('warns, and names reclaim, when a spend fails only because an ended life holds the rights', async (t) => {
+  const warnings = warningsIn(t)
+  const { clock, stores: [a, b], budgets: [alpha, beta] } = hosts('alpha', 'beta')
+  const cut = link(a, b)
+  alpha.grant(10)
+  beta.grant(5)
+  clock.run(1_000)
+  cut()
+  const next = storeAt(clock, 'alpha', { kinds: [budget] })
+  link(next, b)
+  clock.run(1_000)
+  const again = next.use(budget, 'calls')
+  t.deepEqual([again.spend(16), again.spend(5), warnings.length], [false, false, 0], 'too much is asked, or a peer has enough')
+  clock.run(2_000)
+  t.deepEqual([again.spend(6), beta.spend(6)], [false, false])
+  t.deepEqual(warnings.map((text) => /^10 of the budget "calls".*reclaim\(\).*"alpha"/.test(text)), [true, true])
 })
 
 test('reclaims the rights of a crashed life', (t) => {

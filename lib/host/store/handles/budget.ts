@@ -187,6 +187,7 @@ export class Budget extends Handle<BudgetKind, BudgetValue> {
     const again = n <= left && keeper.mayAsk(name)
     if (n <= left && (again || request > needed)) this.write(granted, spent, request)
     if (n <= left) keeper.recordSpend(name, false)
+    if (again) keeper.warnIfStuck(name, left - n)
     return false
   }
 
