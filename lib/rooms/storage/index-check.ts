@@ -4,6 +4,7 @@
  */
 import { GossipError } from '../../base/errors.js'
 import { promiseOf } from '../../host/core/journal-closer.js'
+import { damagedDatabaseError } from '../../protocol/persistence/restore.js'
 import type { Damage } from '../../protocol/persistence/journal.js'
 import { emptyDigest } from '../loads/digest.js'
 import type { RoomRow } from './index-entries.js'
@@ -71,6 +72,7 @@ export function damagedError(name: string): GossipError {
 }
 
 export function refusedRoomError(name: string, { path, at }: Damage): GossipError {
+  if (at === null) return damagedDatabaseError(`the room "${name}"`)
   const problem = `the room "${name}" cannot be opened, because ${path} is damaged at byte ${at}`
   const remedy = "Move that file out of the folder, and peers send the room's data again; or replace it with a backup. " +
     'Neither needs a restart. If there is no other copy, start with `restored: true` (--restored), and open the room: ' +
