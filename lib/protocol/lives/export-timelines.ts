@@ -3,7 +3,7 @@
  *
  * They are further fields of the lines:
  * - `starts`: the author's timeline, on its first line and when it has changed.
- * - `since`, beside `starts`: the author's changes above this seq are unconfirmed.
+ * - `since`, beside `starts`: the author's changes above this seq are unconfirmed, or not in its journal yet.
  * - `was`: the earlier contents of an unconfirmed cell, each as `[seq, expire, body]`.
  * - `marked`, on an unconfirmed quote: the contents of its author's cell in the counter, like `was`.
  *
@@ -32,8 +32,10 @@ export class ExportedTimelines {
     if (timeline === null) return null
     const { replica } = this
     const unconfirmed = replica.unconfirmed?.of(author) ?? null
-    const earlier = unconfirmed?.earlierOf(change) ?? []
-    const isDue = this.#written.get(author) !== timeline
+    const writer = author === replica.own && change.seq > (replica.writer?.safeTo ?? Infinity) ? replica.writer : null
+    const contents = [...unconfirmed?.earlierOf(change) ?? [], ...writer?.overwritten.earlierOf(change) ?? []]
+    const earlier = [...new Map(contents.map((was) => [was.seq, was])).values()].sort((a, b) => a.seq - b.seq)
+    const isDue = writer !== null || this.#written.get(author) !== timeline
     const counts = unconfirmed === null || change.seq <= unconfirmed.since ? [] : markedContents(unconfirmed, change)
     if (!isDue && earlier.length + counts.length === 0) return null
     this.#written.set(author, timeline)
@@ -45,7 +47,7 @@ export class ExportedTimelines {
       : undefined
     const counter = replica.kind(unmarked(name.kind))
     const marked = counts.length > 0 ? counts.map(({ seq, expire, body }) => [seq, expire, counter.encode(body, '')]) : undefined
-    return isDue ? { starts: jsonOf(timeline), since: unconfirmed?.since, was, marked } : { was, marked }
+    return isDue ? { starts: jsonOf(timeline), since: unconfirmed?.since ?? writer?.safeTo, was, marked } : { was, marked }
   }
 }
 

@@ -132,3 +132,38 @@ test('counts each write once when a copy with an event forks twice', (t) => {
   t.deepEqual([host, peer].map((store) => store.counter('n').value), [11_111, 11_111])
   t.end()
 })
+
+for (const importer of ['the peer', 'the host'] as const) {
+  for (const when of ['before', 'after'] as const) {
+    test(`counts each write once when ${importer} imports an export from a full disk ${when} the crashed host has gone on`, async (t) => {
+      for (let seed = 0; seed < 8; seed += 1) {
+        const pair = new Pair()
+        const { clock, shelf, peer } = pair
+        const first = pair.start().on('unwritable', () => {})
+        const unlink = link(first, peer)
+        for (let i = 0; i <= seed; i += 1) {
+          for (const name of ['n', 'm']) first.counter(name).increment(i === 0 ? 1 : 0)
+          clock.run(300)
+        }
+        unlink()
+        shelf.full = true
+        for (const name of ['n', 'm', 'n']) first.counter(name).increment(10)
+        clock.run(300)
+        const text = await pair.export(first)
+        shelf.full = false
+        const host = pair.start()
+        const rescue = async (): Promise<void> => {
+          const imported = (importer === 'the peer' ? peer : host).importFrom(text)
+          while (await Promise.race([imported, setImmediate()]) === undefined) clock.run(1)
+        }
+        if (when === 'before') await rescue()
+        host.counter('n').increment(100)
+        link(host, peer)
+        clock.run(1_000)
+        if (when === 'after') await rescue()
+        clock.run(1_000)
+        t.deepEqual([host, peer].flatMap((store) => ['n', 'm'].map((name) => store.counter(name).value)), [121, 11, 121, 11])
+      }
+    })
+  }
+}
