@@ -72,8 +72,8 @@ test('keeps its checksum right when a batch fails although it was stored, and th
   const db: Db = new MemoryLevel()
   const store = createStore({ host: 'alpha', journal: await openLevel(db) }).on('unwritable', () => {})
   const batch = (db as LevelDatabase).batch.bind(db)
-  const failing = t.capture(db as LevelDatabase, 'batch', async (...args: Parameters<typeof batch>) => {
-    await batch(...args)
+  const failing = t.capture(db as LevelDatabase, 'batch', async (...args: unknown[]) => {
+    await batch(...args as Parameters<typeof batch>)
     throw new Error('the sync has failed')
   })
   for (let i = 0; i < 1_500; i += 1) store.counter(`calls ${i}`).increment()

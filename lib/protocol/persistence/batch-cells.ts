@@ -37,9 +37,8 @@ export class BatchCells {
    * Returns this host's unstored changes above `completeTo` that arrived after `end`. It returns all
    * of them or none, because one call of the application may have made several.
    */
-  collectAhead(end: number, completeTo: Seq): Change[] {
+  collectAhead(end: number, completeTo: Seq, left = aheadCellsMax): Change[] {
     const ahead: Change[] = []
-    let left = aheadCellsMax
     this.replica.own.series.after(Math.max(completeTo, this.#storedTo), (change) => {
       if (change.arrival <= end) return true
       ahead.push(change)
