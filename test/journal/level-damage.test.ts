@@ -72,7 +72,7 @@ test('keeps its checksum right when a batch fails although it was stored, and th
   const db: Db = new MemoryLevel()
   const store = createStore({ host: 'alpha', journal: await openLevel(db) }).on('unwritable', () => {})
   const batch = (db as LevelDatabase).batch.bind(db)
-  const failing = t.capture(db as LevelDatabase, 'batch', async (...args: unknown[]) => {
+  const failing = t.capture(db, 'batch', async (...args: unknown[]) => {
     await batch(...args as Parameters<typeof batch>)
     throw new Error('the sync has failed')
   })

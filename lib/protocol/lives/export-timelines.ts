@@ -32,9 +32,8 @@ export class ExportedTimelines {
     if (timeline === null) return null
     const { replica } = this
     const unconfirmed = replica.unconfirmed?.of(author) ?? null
-    const writer = author === replica.own && change.seq > (replica.writer?.safeTo ?? Infinity) ? replica.writer : null
-    const contents = [...unconfirmed?.earlierOf(change) ?? [], ...writer?.overwritten.earlierOf(change) ?? []]
-    const earlier = [...new Map(contents.map((was) => [was.seq, was])).values()].sort((a, b) => a.seq - b.seq)
+    const writer = this.#writerLacking(change)
+    const earlier = inOrder(unconfirmed?.earlierOf(change), writer?.overwritten.earlierOf(change))
     const isDue = writer !== null || this.#written.get(author) !== timeline
     const counts = unconfirmed === null || change.seq <= unconfirmed.since ? [] : markedContents(unconfirmed, change)
     if (!isDue && earlier.length + counts.length === 0) return null
@@ -49,6 +48,17 @@ export class ExportedTimelines {
     const marked = counts.length > 0 ? counts.map(({ seq, expire, body }) => [seq, expire, counter.encode(body, '')]) : undefined
     return isDue ? { starts: jsonOf(timeline), since: unconfirmed?.since ?? writer?.safeTo, was, marked } : { was, marked }
   }
+
+  /** Returns the journal's writer if a crash may take this change of this host; else null. */
+  #writerLacking({ author, seq }: Change): Replica['writer'] {
+    const { own, writer } = this.replica
+    return author === own && writer !== null && seq > writer.safeTo ? writer : null
+  }
+}
+
+/** Merges two lists of a cell's earlier contents, the oldest first. */
+function inOrder(some: readonly Change[] = [], others: readonly Change[] = []): Change[] {
+  return [...new Map([...some, ...others].map((was) => [was.seq, was])).values()].sort((a, b) => a.seq - b.seq)
 }
 
 /** An author that takes changes of an export. Changes above `cut` go on to the next branch. */

@@ -88,7 +88,8 @@ for (const [what, listen] of Object.entries(listeners)) {
     let calls = 0
     for (const store of stores) {
       listen(store, () => {
-        if ((calls += 1) < 100) { for (const element of [store.host, 'both', 'both']) store.set('s').add(element) }
+        calls += 1
+        if (calls < 100) { for (const element of [store.host, 'both', 'both']) store.set('s').add(element) }
       })
     }
     stores[0].set('s').add('first')
