@@ -136,21 +136,21 @@ test('counts each write once when a copy with an event forks twice', (t) => {
 for (const importer of ['the peer', 'the host'] as const) {
   for (const when of ['before', 'after'] as const) {
     test(`counts each write once when ${importer} imports an export from a full disk ${when} the crashed host has gone on`, async (t) => {
-      for (let seed = 0; seed < 8; seed += 1) {
+      for (const isBatchLost of [true, false]) {
         const pair = new Pair()
         const { clock, shelf, peer } = pair
         const first = pair.start().on('unwritable', () => {})
         const unlink = link(first, peer)
-        for (let i = 0; i <= seed; i += 1) {
-          for (const name of ['n', 'm']) first.counter(name).increment(i === 0 ? 1 : 0)
-          clock.run(300)
-        }
+        for (const name of ['n', 'm']) first.counter(name).increment()
+        clock.run(300)
         unlink()
         shelf.full = true
         for (const name of ['n', 'm', 'n']) first.counter(name).increment(10)
         clock.run(300)
         const text = await pair.export(first)
         shelf.full = false
+        // Otherwise the crash keeps a part of the failed batch.
+        if (isBatchLost) shelf.putBack(shelf.copy(), true)
         const host = pair.start()
         const rescue = async (): Promise<void> => {
           const imported = (importer === 'the peer' ? peer : host).importFrom(text)
