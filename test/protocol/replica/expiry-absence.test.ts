@@ -109,6 +109,21 @@ test("keeps an offline count when the hub has reset the host's expired counts me
   t.end()
 })
 
+test('keeps its earlier elements when it starts a set twice from empty while it is cut off', (t) => {
+  const pair = new Pair()
+  const add = (store: Store, element: string, minutes: number): void => {
+    store.set('tags').add(element, { expire: pair.clock.date() + hour })
+    pair.clock.run(minutes * minute)
+  }
+  add(pair.edge, 'earlier', 1)
+  pair.cut()
+  for (const store of [pair.hub, pair.hub, pair.edge, pair.hub, pair.hub, pair.edge])
+    add(store, store.host, store === pair.hub ? 35 : 0)
+  pair.connect()
+  for (const store of [pair.hub, pair.edge]) t.deepEqual(store.set('tags').values().sort(), ['earlier', 'edge', 'hub'])
+  t.end()
+})
+
 test("keeps the hub's new counts when a returning host brings back the hub's deletion of its old ones", (t) => {
   const pair = new Pair()
   pair.count(pair.hub, 1)
