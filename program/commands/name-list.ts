@@ -3,6 +3,7 @@
  */
 import type { Command } from 'commander'
 import { flag } from '../common/flags.js'
+import type { HostClient } from '../common/host-client.js'
 import type { Row } from '../http/routes/status.js'
 import type { Terminal } from '../common/terminal.js'
 import { begin, reads, printDoubts, type AskFlags, type Coherent } from './shared.js'
@@ -52,13 +53,22 @@ export async function list<Item extends object>(
     if (!answer.coherent) whole = answer
     for (const row of answer.rows) {
       isEmpty = false
-      const item = shown.itemOf(row)
+      const item = shown.itemOf(csv ? { ...row, value: await wholeValueOf(client, row) } : row)
       const fields = (): string[] => shown.columns.map((column) => terminal.data(String(item[column])))
       await terminal.item(item, () => (csv ? csvOf(fields()) : shown.text(item, terminal)))
     }
   }
   if (isEmpty && !terminal.json) noteOnPattern(terminal, shown.command, text)
   printDoubts(terminal, flags, whole)
+}
+
+/** A list shortens long values, and leaves out those of large sets. This asks for such a value by its name. */
+async function wholeValueOf(client: HostClient, { kind, name, value, elements = 0 }: Row): Promise<string> {
+  if (!value.endsWith('…') && (value !== '' || elements === 0)) return value
+  const isBigint = kind === 'counter:bigint'
+  const path = `/${isBigint ? 'counter' : kind}s/${encodeURIComponent(name)}${isBigint ? '?numbers=bigint' : ''}`
+  const { value: whole } = await client.get(path) as { value: unknown }
+  return isBigint ? String(whole) : kind === 'set' ? (whole as string[]).toSorted().join(', ') : JSON.stringify(whole)
 }
 
 /** Warns if a search without results looks like a pattern, as `watch` would take it. */

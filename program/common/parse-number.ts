@@ -50,17 +50,22 @@ function wayOut(text: string, why: string): string {
   return `a text needs its quotes, as in '"text"', or --text; an object needs quotes around all of it, as in '{"debug":true}'.`
 }
 
-/** Returns the first number in JSON that overflows or loses whole digits, or null. */
+/** A string or a number in valid JSON. */
+export const jsonTokens = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:e[+-]?\d+)?/gi
+
+/** Returns the first number in valid JSON that would come back as another one, or null. */
 export function roundedIn(json: string): string | null {
-  for (const [token] of json.matchAll(/"(?:[^"\\]|\\.)*"|-?\d+(?:\.\d+)?(?:e[+-]?\d+)?/gi)) {
-    const [, whole] = /^(-?\d{16,})(?:\.\d+)?(?:e[+-]?\d+)?$/i.exec(token) ?? []
-    if ((whole !== undefined && !isHeld(whole)) || !(token.startsWith('"') || Number.isFinite(Number(token)))) return token
-  }
+  for (const [token] of json.matchAll(jsonTokens)) if (isRounded(token)) return token
   return null
 }
 
-/** Whether a whole number survives the conversion to a double. */
-function isHeld(digits: string): boolean {
-  const number = Number(digits)
-  return String(number) === digits || (Number.isFinite(number) && BigInt(number) === BigInt(digits))
+/** Whether a token is a number that loses whole digits, overflows or becomes 0. Fractions may be rounded. */
+export function isRounded(token: string): boolean {
+  const number = Math.abs(Number(token))
+  return (number === 0 || number > Number.MAX_SAFE_INTEGER) && digitsOf(token) !== digitsOf(String(number))
+}
+
+/** The significant digits of a number. */
+function digitsOf(number: string): string {
+  return /[1-9](?:\d*[1-9])?|$/.exec(number.replace(/e.*|\./gi, ''))?.[0] ?? ''
 }

@@ -79,6 +79,10 @@ test('numbers are neither rounded nor guessed', (t) => {
   })
   for (const text of ['1234567890123456789', '1234567890123456789e0', '{"\\"id":[-9007199254740993]}', '1e400', '[-1.5E309]'])
     t.match(String(outcome(() => jsonArgument(text))), /cannot be held exactly/, text)
+  for (const text of ['1232486000589012992', '1.232486000589012992e18', '9007199254740993.0', '1e-400'])
+    t.match(String(outcome(() => jsonArgument(text))), /cannot be held exactly/, `${text} would be printed as another number`)
+  for (const text of ['1232486000589013000', '9007199254740992', '1e21', '-0.0', '0e5', '0.10000000000000001'])
+    t.equal(jsonArgument(text), Number(text), text)
   t.end()
 })
 
@@ -130,4 +134,19 @@ test('the program refuses what it would misread, and changes nothing', async (t)
   }
   t.equal((await run(['names', '--host', 'typed'])).out.trim(), '')
   t.equal((await run(['counter', 'incr', 'n', '9007199254740993', '--bigint', '--host', 'typed'])).out.trim(), '9007199254740993')
+})
+
+test('prints whole values when names are listed as CSV', async (t) => {
+  await hosted(t, 'whole')
+  const [text, digits] = [`${'word '.repeat(40)}end`, '7'.repeat(130)]
+  const elements = Array.from({ length: 101 }, (_, i) => `e${1_000 + i}`)
+  const at = ['--host', 'whole']
+  await run(['register', 'set', 'a/r', text, '--text', ...at])
+  await run(['set', 'add', 'b', ...elements, ...at])
+  await run(['counter', 'incr', 'c', digits, '--bigint', ...at])
+  t.deepEqual((await run(['names', '--csv', ...at])).out.trim().split('\n').slice(1), [
+    `register,a/r,"""${text}"""`,
+    `set,b,"${elements.join(', ')}"`,
+    `counter:bigint,c,${digits}`
+  ])
 })
