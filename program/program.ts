@@ -24,6 +24,7 @@ import { identityCommand } from './commands/identity.js'
 import { journalCommand } from './commands/journal.js'
 import { refuseDatabases, withoutDatabases } from './common/database-url.js'
 import { expandPaths } from './common/paths.js'
+import { refuseMisreadVariables } from './common/misread-variables.js'
 import { spaceNotesOn } from './common/stray-spaces.js'
 import { Terminal } from './common/terminal.js'
 import { withSuggestion } from './common/suggestions.js'
@@ -51,6 +52,7 @@ export function programOf(): Command {
     .version(version, '-V, --version')
     .exitOverride()
     .hook('preAction', (_, command) => refuseDatabases(command))
+    .hook('preAction', (_, command) => refuseMisreadVariables(command))
     .hook('preAction', (_, command) => expandPaths(command))
     .hook('preAction', (_, command) => warnOfSpaces(command))
     .addHelpText(

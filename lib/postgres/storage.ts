@@ -65,7 +65,8 @@ export class PostgresStorage {
     this.label = labelOf(source)
     this.settings = { ...defaults, ...settings }
     this.connect = (canCreate = true) => Database.open(source, this.settings, canCreate)
-    for (const doubt of this.url?.doubts ?? []) warn(`the URL of PostgreSQL (${this.label}): ${doubt}`)
+    if (this.url?.hasBareAt === true)
+      warn(`the URL of PostgreSQL (${this.label}): psql and pg_dump misread an @ in the user or password: write it as %40`)
   }
 
   /** @internal */

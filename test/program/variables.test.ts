@@ -164,33 +164,35 @@ test('a list that a shell variable left empty does not stop a host, and its log 
   t.match(line, /"event":"warning","why":"--connect is empty/)
 })
 
-test('warns in the log when docker run --env-file leaves quotes or comments in a variable', async (t) => {
-  const folder = scratchFolder()
-  const more = {
-    PULL_GOSSIP_JOURNAL: `${folder}/journal # on the volume`,
-    PULL_GOSSIP_EXPECT: '"beta"',
-    PULL_GOSSIP_NET: "it's",
-    PULL_GOSSIP_HTTP_TOKEN: "'secret'",
-    PULL_GOSSIP_HTTP: '0'
+test('refuses to start when docker run --env-file leaves the syntax of a shell in a variable', async (t) => {
+  const journal = join(scratchFolder(), 'journal')
+  const wrong = [
+    ['JOURNAL', `"${journal}"`, /quotation marks/],
+    ['JOURNAL', `${journal} # on the volume`, /a comment/],
+    ['JOURNAL', `${journal} `, /a space/],
+    ['JOURNAL', '$HOME/journal', /expanded/],
+    ['EXPECT', '"beta"', /quotation marks/],
+    ['HTTP_TOKEN', "'secret'", /quotation marks/]
+  ] as const
+  for (const [word, value, why] of wrong) {
+    const { code, err } = await run(['host'], { more: { [`PULL_GOSSIP_${word}`]: value } })
+    t.deepEqual(
+      [code, err.includes(`PULL_GOSSIP_${word} has`), why.test(err), err.includes('secret')],
+      [2, true, true, false],
+      err
+    )
   }
-  const marked = new Process(t, [...host, 'marked'], { ...env, ...more })
-  await marked.says(/its page is/)
-  const told = marked.text.split('\n').filter((line) => line.includes('env-file'))
-  t.deepEqual(told.map((line) => line.replace(/^\S+ +(.*), as .*$/, '$1')), [
-    'PULL_GOSSIP_EXPECT is taken with the quotation marks around it',
-    'PULL_GOSSIP_JOURNAL is taken with the comment behind it',
-    'PULL_GOSSIP_HTTP_TOKEN is taken with the quotation marks around it'
-  ])
-  t.notOk(marked.text.includes('secret'))
+  const more = { PULL_GOSSIP_NET: "it's", PULL_GOSSIP_JOURNAL: '"overridden"' }
+  await new Process(t, [...host, 'marked', '--journal', journal], { ...env, ...more }).says(/its socket is/)
 })
 
-test('warns, and keeps the path, when a path begins or ends with an invisible character', async (t) => {
+test('warns, and keeps the path, when the path of a flag begins or ends with an invisible character', async (t) => {
   const [journal, backup] = [join(scratchFolder(), 'data '), join(scratchFolder(), 'backup\u200b')]
-  const spaced = new Process(t, [...host, 'spaced'], { ...env, PULL_GOSSIP_JOURNAL: journal })
+  const spaced = new Process(t, [...host, 'spaced', '--journal', journal], env)
   await spaced.says(/its socket is/)
-  await spaced.says(/PULL_GOSSIP_JOURNAL ends with a space/)
-  const { code, err } = await run(['journal', 'backup', journal], { more: { PULL_GOSSIP_TO: backup } })
-  t.deepEqual([code, /PULL_GOSSIP_TO ends with/.test(err), existsSync(backup)], [0, true, true], err)
+  await spaced.says(/--journal ends with a space/)
+  const { code, err } = await run(['journal', 'backup', journal, '--to', backup])
+  t.deepEqual([code, /--to ends with/.test(err), existsSync(backup)], [0, true, true], err)
   t.match((await run(['stats', '--socket', ` ${journal}/missing`])).err, /--socket begins with/)
 })
 

@@ -1,10 +1,8 @@
 /**
- * Finds the parts of a database's URL that libpq or another driver would read differently.
+ * Finds the parts of a database's URL that would be ignored or misread.
  *
- * They cause warnings, and no errors: a deployment may have run with them, and must find its data
- * where it is. No warning shows a parameter's value, which may hold a password.
+ * No sentence shows a parameter's value, which may hold a password.
  */
-import { isEmptyFile } from './tls-files.js'
 import { modesByWord, tlsParameters, type Query } from './tls-mode.js'
 
 /** What `pg` reads besides TLS. */
@@ -17,10 +15,7 @@ const used: ReadonlySet<string> = new Set([
 const met =
   /^(pgbouncer=true|channel_binding=(disable|prefer)|gssencmode=disable|sslsni=1|target_session_attrs=(read-write|primary)|supa=[\w.-]*)$/
 
-/** Finds a further parameter inside a value. */
-const wrongSeparator = /[?;]\w+=/
-
-const ofSchema = 'the option schema, or the flag --schema, names the schema. Rooms do not move to another one by themselves'
+const ofSchema = 'remove it. Only the option schema, or the flag --schema, names the schema, and rooms do not move to another one'
 
 const advice: readonly (readonly [name: RegExp, text: string])[] = [
   [/^(schema|currentSchema|search_path)$/i, ofSchema],
@@ -31,19 +26,19 @@ const advice: readonly (readonly [name: RegExp, text: string])[] = [
   [/ssl|tls|encrypt/i, 'TLS is set by sslmode, sslrootcert, sslcert and sslkey, joined by &']
 ]
 
-export function doubtsAbout(text: string, query: Query, env: NodeJS.ProcessEnv): string[] {
-  return [...formDoubts(text, query), ...tlsDoubts(query, env), ...unknownNames(query)]
+/** Returns a sentence for each such part, with its remedy. */
+export function faultsIn(text: string, query: Query, env: NodeJS.ProcessEnv): string[] {
+  return [...formFaults(text, query), ...tlsFaults(query, env), ...unknownNames(query)]
 }
 
-function* formDoubts(text: string, query: Query): Generator<string> {
-  if (/^\w+:\/\/[^/?]*@[^/?]*@/.test(text)) yield 'psql and pg_dump misread an @ in the user or password: write it as %40'
-  if (text.includes('#')) yield 'everything after the # is ignored: join parameters with &, and write a # as %23'
-  if ([...query.values()].some((value) => wrongSeparator.test(value)))
-    yield 'a second ? or a ; separates no parameters: join them with &'
+function* formFaults(text: string, query: Query): Generator<string> {
+  if (text.includes('#')) yield 'everything after the # would be ignored: join parameters with &, and write a # as %23'
+  if (/^\w+:\/\/[^/?]*\/[^?]*=/.test(text)) yield "the database's name has a =: begin the parameters with a ?"
+  if (/\?.*[?;]\w+=/.test(text)) yield 'a second ? or a ; separates no parameters: join them with &'
   if (query.get('options')?.includes('search_path')) yield `search_path has no effect: ${ofSchema}`
 }
 
-function* tlsDoubts(query: Query, env: NodeJS.ProcessEnv): Generator<string> {
+function* tlsFaults(query: Query, env: NodeJS.ProcessEnv): Generator<string> {
   const source = query.has('sslmode') ? 'sslmode' : 'PGSSLMODE'
   const word = query.get('sslmode') ?? (env['PGSSLMODE'] || undefined)
   if (word !== undefined && !modesByWord.has(word))
@@ -53,8 +48,8 @@ function* tlsDoubts(query: Query, env: NodeJS.ProcessEnv): Generator<string> {
   for (const name of ['sslrootcert', 'sslcert', 'sslkey']) {
     const variable = `PG${name.toUpperCase()}`
     const path = query.get(name)
-    if (path !== undefined && (path === '' || isEmptyFile(path))) yield `${name} or its file is empty, and is ignored`
-    if (path === undefined && env[variable]) yield `${variable} is ignored: add ${name} to the URL`
+    if (path === '') yield `${name} is empty: give it a file, or remove it`
+    if (path === undefined && env[variable]) yield `${variable} is not read: add ${name} to the URL, or unset the variable`
   }
 }
 
@@ -62,8 +57,7 @@ function* unknownNames(query: Query): Generator<string> {
   // An unescaped & makes the rest of a password look like a name.
   let isBehindPassword = false
   for (const [name, value] of query) {
-    const [ownValue] = value.split(wrongSeparator)
-    const isKnown = used.has(name) || tlsParameters.has(name) || met.test(`${name}=${ownValue}`)
+    const isKnown = used.has(name) || tlsParameters.has(name) || met.test(`${name}=${value}`)
     const [, remedy = 'remove it'] = advice.find(([pattern]) => pattern.test(name)) ?? []
     if (!isKnown) yield `${isBehindPassword ? 'a parameter behind the password' : name} is not supported: ${remedy}`
     isBehindPassword ||= /password|pwd/i.test(name)

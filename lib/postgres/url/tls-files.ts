@@ -26,14 +26,6 @@ export function readTlsOptions(mode: TlsMode, query: Query): TlsOptions | false 
   return { ...own, ca }
 }
 
-export function isEmptyFile(path: string): boolean {
-  try {
-    return readFileSync(withHome(path)).length === 0
-  } catch {
-    return false
-  }
-}
-
 function readCertificate(name: string, query: Query): Buffer | undefined {
   const pem = readPem(name, query)
   if (pem === undefined) return undefined
@@ -56,13 +48,11 @@ function readKey(query: Query): Buffer | undefined {
   }
 }
 
-/** An empty file counts as none, as it does for `pg`: deployments mount one for an unset secret. */
 function readPem(name: string, query: Query): Buffer | undefined {
   const path = query.get(name)
   if (!path) return undefined
   try {
-    const bytes = readFileSync(withHome(path))
-    return bytes.length === 0 ? undefined : pemOf(bytes)
+    return pemOf(readFileSync(withHome(path)))
   } catch (error) {
     throw unusable(name, query, `cannot be read (${(error as NodeJS.ErrnoException).code})`)
   }
