@@ -1,10 +1,7 @@
 /**
- * Dials WebSockets through the HTTP proxy that the environment names.
- *
- * The switch and the variables are those of Node's own proxy support, which the package `ws`
- * bypasses.
+ * Dials WebSockets through the HTTP proxy that Node uses, which the package `ws` would bypass.
  */
-import type { Agent, IncomingMessage } from 'node:http'
+import type { Agent, AgentOptions, IncomingMessage } from 'node:http'
 import { BlockList, isIP } from 'node:net'
 import { unescape } from 'node:querystring'
 import type { Duplex } from 'node:stream'
@@ -17,9 +14,9 @@ import { withoutBrackets } from './ip.js'
  *
  * @throws GossipError `ERR_OPTION` if the variable does not hold the URL of an HTTP proxy.
  */
-export function proxyFor(target: URL, env = process.env): URL | null {
-  const flags = [...process.execArgv, ...env.NODE_OPTIONS?.split(' ') ?? []]
-  if (env.NODE_USE_ENV_PROXY !== '1' && !flags.includes('--use-env-proxy')) return null
+export function proxyFor(target: URL): URL | null {
+  const { globalAgent } = target.protocol === 'wss:' ? https() : http()
+  const env = (globalAgent as { options?: AgentOptions }).options?.proxyEnv ?? {}
   const read = (name: string): string => env[name.toLowerCase()] || env[name] || ''
   const name = target.protocol === 'wss:' ? 'HTTPS_PROXY' : 'HTTP_PROXY'
   const proxy = read(name)

@@ -2,7 +2,7 @@
  * Tests WebSockets through an HTTP proxy on the loopback.
  */
 import { once } from 'node:events'
-import { createServer, type IncomingMessage } from 'node:http'
+import { createServer, setGlobalProxyFromEnv, type IncomingMessage } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import type { Duplex } from 'node:stream'
 import test, { type Test } from 'tape'
@@ -14,15 +14,14 @@ import { deadlineMs } from '../support/deadline.js'
 import { deferred } from '../support/loopback.js'
 import { next, nodeOf } from '../support/nodes.js'
 
-/** Starts a proxy, and names it in the environment until the test ends. */
+/** Starts a proxy, and lets Node use it until the test ends. */
 async function useProxy(t: Test, onConnect: (request: IncomingMessage, socket: Duplex) => void): Promise<void> {
   const server = createServer().on('connect', (request, socket) => onConnect(request, socket.on('error', () => {})))
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const url = `http://ann:p%40ss@127.0.0.1:${(server.address() as AddressInfo).port}`
-  const { env } = process
-  process.env = { ...env, NODE_USE_ENV_PROXY: '1', http_proxy: url, https_proxy: url, no_proxy: '', NO_PROXY: '' }
+  const restore = setGlobalProxyFromEnv({ http_proxy: url, https_proxy: url })
   t.teardown(() => {
-    process.env = env
+    restore()
     server.close()
   })
 }
@@ -66,10 +65,16 @@ test('closes the connection to a silent proxy when the dial is aborted', async (
 })
 
 test('uses a proxy only when it is switched on and NO_PROXY does not cover the address', (t) => {
-  const env = { NODE_USE_ENV_PROXY: '1', HTTPS_PROXY: 'http://proxy.test:3128' }
-  const isProxied = (uri: string, more = {}): boolean => proxyFor(new URL(uri), { ...env, ...more }) !== null
+  const isProxied = (uri: string, more = {}): boolean => {
+    const restore = setGlobalProxyFromEnv({ HTTPS_PROXY: 'http://proxy.test:3128', ...more })
+    try {
+      return proxyFor(new URL(uri)) !== null
+    } finally {
+      restore()
+    }
+  }
   t.deepEqual([isProxied('wss://a.test'), isProxied('ws://a.test')], [true, false])
-  t.notOk(isProxied('wss://a.test', { NODE_USE_ENV_PROXY: '' }))
+  t.equal(proxyFor(new URL('wss://a.test')), null)
   const cases: [string, string[], string[]][] = [
     ['wss://a.b.test', ['*', 'a.b.test', 'x, B.test', '.b.test', '*.b.test', 'a.b.test:443'], ['', 'est', 'a.b', 'a.b.test:80']],
     [
