@@ -1,5 +1,5 @@
 /**
- * Lets several journal entries survive a crash together: the table of visits, and the values
+ * Lets several journal entries survive a crash together, such as the table of visits and the values
  * that clients have written (see `client/server/visit-deduplication.ts`).
  *
  * A crash may keep only the first entries of a batch, and a rewrite reads its entries at different
@@ -38,11 +38,16 @@ export class Transactions {
    * one is given. A crash keeps all that was committed up to some moment, and nothing later.
    */
   commit(key: string, name: Pick<Name, 'kind' | 'text'> | null): void {
-    const { replica, writer, writer: { writtenTo } } = this
+    const { writer } = this
     const getValue = (): string | null => writer.visits.get(key) ?? null
     this.#add(key, () => [[key, getValue()]])
     writer.noteLast(key, getValue)
-    if (name === null) return
+    if (name !== null) this.commitCells(name)
+  }
+
+  /** Like `commit`, for the cells and markers alone. Call it in the turn of the write. */
+  commitCells(name: Pick<Name, 'kind' | 'text'>): void {
+    const { replica, writer: { writtenTo } } = this
     this.#add(nameKey(name), () => {
       const found = replica.log.names.find(name.kind, name.text)
       return [found, found?.markers].flatMap((one) => (one === undefined ? [] : ownEntriesAfter(replica, one, writtenTo)))

@@ -9,6 +9,7 @@ import type { Json } from '../../../lib/base/json.js'
 import { readOwn } from '../../../lib/host/core/inspect.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
+import { transactionsOf } from '../../../lib/protocol/persistence/transactions.js'
 import { batchNamesMax } from '../../common/limits.js'
 import { checkName, checkWriter, fields, Refusal, wrongField, type Request, type Route } from '../answer.js'
 import { bodyFieldsOf } from '../api/table.js'
@@ -46,10 +47,13 @@ async function answer(store: Store, request: Request): Promise<{ json: unknown }
   }
   together(store, () => {
     for (const [name, by] of counts) store.counter(name).increment(by)
-    // The position is last: a partial write may repeat counts, but never loses them.
+    // The position is last: a peer that has only a part may repeat counts, but never loses them.
     // It never expires, or the whole input would be counted again.
     if (position !== null) register?.write(position.after, { expire: 'never' })
   })
+  const transactions = transactionsOf(store.replica)
+  for (const text of counts.keys()) transactions?.commitCells({ kind: 'counter', text })
+  if (position !== null) transactions?.commitCells({ kind: 'register', text: position.name })
   return { json: { taken: true, coherent: store.coherent } }
 }
 
