@@ -4,14 +4,14 @@
  * Windows exports DER, and its shell writes UTF-16. Environment variables often hold `\n` for a
  * line break, and text from YAML or source code may be indented.
  */
+import { decodeText } from '../base/decode-text.js'
 import { crypto } from './lazy-builtins.js'
 
 /** Returns PEM. Returns the bytes unchanged if they hold no certificate or key in a known form. */
 export function pemOf(given: string | Uint8Array): Buffer {
   const bytes = Buffer.from(given)
-  // PEM is ASCII, so UTF-16 of either byte order only adds zeros and a byte order mark.
-  const text = bytes.toString('latin1').replace(/\0|\xff\xfe|\xfe\xff|\xef\xbb\xbf/g, '')
-  if (text.includes('-----BEGIN ')) return Buffer.from(text.replace(/(\\r)?\\n/g, '\n').replace(blocks, relined), 'latin1')
+  const text = decodeText(bytes)
+  if (text.includes('-----BEGIN ')) return Buffer.from(text.replace(/(\\r)?\\n/g, '\n').replace(blocks, relined))
   return fromDer(bytes) ?? fromDer(Buffer.from(text, 'base64')) ?? bytes
 }
 

@@ -4,6 +4,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join, relative, sep } from 'node:path'
 import type { Json } from '../../lib/base/json.js'
+import { decodeText } from '../../lib/base/decode-text.js'
 import { limits } from '../../lib/base/limits.js'
 import { cut } from '../common/text.js'
 
@@ -49,7 +50,7 @@ export function deal(files: readonly string[], count: number): string[][] {
 
 /** Returns the runs of letters and digits in lower case, each cut to the length of a name. */
 export function wordsOf(file: string): string[] {
-  return (readFileSync(file, 'utf8').toLowerCase().match(wordPattern) ?? []).map((word) => cut(word, limits.nameBytesMax))
+  return (decodeText(readFileSync(file)).toLowerCase().match(wordPattern) ?? []).map((word) => cut(word, limits.nameBytesMax))
 }
 
 /** Returns the set element for a file: its relative path with slashes, cut to fit. */

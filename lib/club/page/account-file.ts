@@ -1,6 +1,7 @@
 /**
  * Saves an account to a text file, reads such a file, and switches between accounts.
  */
+import { decodeText } from '../../base/decode-text.js'
 import { wrongOption } from '../../base/errors.js'
 import type { Identity, Keys } from '../../entries/signed.js'
 import { Refusal } from '../shared/refusal.js'
@@ -33,9 +34,9 @@ export function saveAccount(account: Account): void {
 
 /** Resolves with the keys in a file, also if an editor or a mail program has saved it again. */
 export async function keysInFile(file: Blob): Promise<Keys> {
-  const text = file.size > fileBytesMax ? '' : await file.text()
-  // This drops line breaks, the quotation marks of a mail, and the zero bytes of UTF-16.
-  const [secret] = /[A-Za-z\d+/]{86}==\.ed25519/.exec(text.replace(/[\s\0\\>]/g, '')) ?? []
+  const text = file.size > fileBytesMax ? '' : decodeText(new Uint8Array(await file.arrayBuffer()))
+  // This drops line breaks, and the quotation marks of a mail.
+  const [secret] = /[A-Za-z\d+/]{86}==\.ed25519/.exec(text.replace(/[\s\\>]/g, '')) ?? []
   if (secret === undefined) {
     throw new Refusal(400, 'This is not an account file, or a part of it is missing. Nothing was changed.', 'bad-file')
   }
