@@ -1,11 +1,11 @@
 /**
  * Turns the objects that apps pass, such as a form's state, into plain data.
  */
-import { isObject } from './json.js'
+import { isObject, isRawJson } from './json.js'
 
-/** Whether a value is an object of any realm, but no array or instance of a class. */
+/** Whether a value is an object of any realm, but no array, raw JSON or instance of a class. */
 export function isPlainObject(value: unknown): value is Record<string, unknown> {
-  return isObject(value) && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null
+  return isObject(value) && Object.getPrototypeOf(Object.getPrototypeOf(value) ?? value) === null && !isRawJson(value)
 }
 
 /**

@@ -6,9 +6,7 @@ import type { Gap } from '../../lib/protocol/events/topic-readers.js'
 import type { Json } from '../../lib/base/json.js'
 import { requestBytesMax } from '../common/limits.js'
 import type { HostClient } from '../common/host-client.js'
-import { decode } from '../count/decode.js'
-import { LineSplitter, type Line } from '../count/line-splitter.js'
-import { InputNotes } from '../count/input-notes.js'
+import { decodeLine, decoderOf, LineSplitter } from '../count/line-splitter.js'
 import { exits, Failure } from '../common/exit-codes.js'
 import { flag, numberFlag } from '../common/flags.js'
 import { jsonArgument } from '../common/parse-number.js'
@@ -97,10 +95,12 @@ async function emitLines(event: string, given: readonly string[], flags: EmitFla
   let [line, emitted, repeated] = [0, 0, 0]
   /** The first answer that lacks acknowledgements, or else the last. Its warnings are printed. */
   let last: EmitAnswer | null = null
-  for await (const text of linesOf(process.stdin as AsyncIterable<Buffer>, terminal)) {
+  for await (const text of linesOf(process.stdin as AsyncIterable<Buffer>)) {
     line += 1
-    if (text.trim() === '') continue
+    if (text?.trim() === '') continue
     try {
+      if (text === null)
+        throw new Failure('this is not text in UTF-8; convert it with `iconv -f ENCODING -t UTF-8`.', exits.usage)
       const answer = await post(client, event, argumentsIn([text], flags), flags.settle, flags.once && `${flags.once}/${line}`)
       if (answer.repeated === true) repeated += 1
       else emitted += 1
@@ -121,20 +121,13 @@ async function emitLines(event: string, given: readonly string[], flags: EmitFla
   if (last?.settled === false) process.exitCode = exits.failed
 }
 
-/** Yields the lines of a text in any form that `count` reads. */
-async function* linesOf(input: AsyncIterable<Buffer>, terminal: Terminal): AsyncGenerator<string> {
+/** Yields the lines of a text in any form that `count` reads, and null for a line that is not text. */
+async function* linesOf(input: AsyncIterable<Buffer>): AsyncGenerator<string | null> {
   // Loaded here, because zlib would slow the start of every command.
-  const { lineTextOf } = await import('../count/unpack.js')
-  const lines = new LineSplitter(requestBytesMax)
-  const notes = new InputNotes((text) => terminal.note(text))
-  const textOf = (line: Line): string => {
-    const { text, isForeign } = decode(line.text)
-    if (isForeign && !line.isCut) notes.once('encoding', 'some lines are not in UTF-8; they are read as Windows-1252.', text)
-    if (text.includes('\r')) notes.once('returns', 'some lines have carriage returns, which do not end a line here.', text)
-    return text.replace(/^\ufeff/, '')
-  }
-  for await (const piece of lineTextOf(input)) for (const line of lines.take(piece)) yield textOf(line)
-  for (const line of lines.end()) yield textOf(line)
+  const { textOf } = await import('../count/unpack.js')
+  const [lines, decoder] = [new LineSplitter(requestBytesMax), decoderOf()]
+  for await (const piece of textOf(input)) for (const line of lines.take(piece)) yield decodeLine(line, decoder)
+  for (const line of lines.end()) yield decodeLine(line, decoder)
 }
 
 /** Warns if some hosts may not get the event. */

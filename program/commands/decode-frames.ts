@@ -5,13 +5,11 @@
  * inside a frame or a character. JSON strings have no raw line ends, so single ones are removed
  * before the bytes are decoded. Windows editors also add carriage returns and a byte-order mark.
  */
-import { decode } from '../count/decode.js'
+import { decodeLine, decoderOf } from '../count/line-splitter.js'
 import { exits, Failure } from '../common/exit-codes.js'
 
-/**
- * A frame. `isWhole`: its end is in the capture. `isForeign`: it is not UTF-8, as frames must be.
- */
-export type Captured = { text: string; isWhole: boolean; isForeign: boolean }
+/** A frame. Its text is null unless it is UTF-8, as frames must be. `isWhole`: its end is in the capture. */
+export type Captured = { text: string | null; isWhole: boolean }
 
 /**
  * Yields the frames of a capture.
@@ -36,7 +34,6 @@ export async function* framesOf(capture: AsyncIterable<Buffer>, frameBytesMax: n
 }
 
 function* frame(block: string, isWhole: boolean): Generator<Captured> {
-  const { text, isForeign } = decode(Buffer.from(block.replaceAll('\n', ''), 'latin1'))
-  const bare = text.replace(/^\ufeff/, '')
-  if (bare !== '') yield { text: bare, isWhole, isForeign }
+  const text = decodeLine({ text: Buffer.from(block.replaceAll('\n', ''), 'latin1'), isCut: false }, decoderOf())
+  if (text !== '') yield { text, isWhole }
 }

@@ -60,7 +60,7 @@ export function roundedIn(json: string): string | null {
 }
 
 /** Whether a token is a number that loses whole digits, overflows or becomes 0. Fractions may be rounded. */
-export function isRounded(token: string): boolean {
+function isRounded(token: string): boolean {
   const number = Math.abs(Number(token))
   return (number === 0 || number > Number.MAX_SAFE_INTEGER) && digitsOf(token) !== digitsOf(String(number))
 }

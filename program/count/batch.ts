@@ -14,16 +14,12 @@ const batchBytesMax = requestBytesMax / 2
 const stallMs = 600_000
 
 export class CountBatch {
-  /** The number of lines in this batch and in all that were sent. */
+  /** The number of lines in all batches that the host has accepted. */
   lines = 0
   private readonly counts = new Map<string, number>()
   private bytes = 0
 
   constructor(private readonly client: Pick<HostClient, 'post'>) {}
-
-  get isEmpty(): boolean {
-    return this.counts.size === 0
-  }
 
   /** Adds a count. Returns whether the batch is full. */
   add({ name, instead = null }: Count): boolean {
@@ -32,27 +28,23 @@ export class CountBatch {
     return this.counts.size >= batchNamesMax - 1 || this.bytes >= batchBytesMax
   }
 
-  /** Returns whether a request was sent. Without counts, only a log's first position is sent. */
+  /** Returns whether a request was sent. A position that has moved is sent without counts too. */
   async send(position: { name: string; before: Position | null; after: Position } | null): Promise<boolean> {
     const counts = [...this.counts].filter(([, by]) => by !== 0)
-    const isSent = counts.length > 0 || position?.before === null
+    const isSent = counts.length > 0 || JSON.stringify(position?.before) !== JSON.stringify(position?.after)
     if (isSent) {
       await this.client.post('/batch', { counts, position }, position === null ? stallMs : 0).catch((error: unknown) => {
         // "written": the host has the batch, and adds it to its journal as soon as it can.
         if (codeOf(error) !== 'written') throw error
       })
     }
-    this.clear()
+    for (const [, by] of counts) this.lines += by
+    this.discard()
     return isSent
   }
 
   /** Discards the counts that the host has not accepted. */
   discard(): void {
-    for (const by of this.counts.values()) this.lines -= by
-    this.clear()
-  }
-
-  private clear(): void {
     this.counts.clear()
     this.bytes = 0
   }
@@ -61,7 +53,6 @@ export class CountBatch {
     const before = this.counts.get(name)
     if (before === undefined) this.bytes += Buffer.byteLength(JSON.stringify(name)) + 20
     this.counts.set(name, (before ?? 0) + by)
-    this.lines += by
   }
 }
 

@@ -5,16 +5,12 @@
  * an unquoted cell is text. A TSV row is always one line. Spreadsheets that export with tabs write
  * CSV with a tab as the delimiter.
  */
-export type Delimiter = ',' | ';' | '\t' | '|'
-
-const delimiters: readonly Delimiter[] = [',', ';', '\t', '|']
-
 export class CsvRows {
   private cells: string[] = []
   private cell = ''
   private isOpen = false
 
-  constructor(private readonly delimiter: Delimiter, private readonly isTsv = false) {}
+  constructor(private readonly delimiter: string, private readonly isTsv = false) {}
 
   /** Returns the row that ends with this line, or null if a quoted cell continues. */
   take(line: string): string[] | null {
@@ -56,22 +52,10 @@ export class CsvRows {
   }
 }
 
-/**
- * Returns the delimiters that a line may have, the most frequent one first.
- *
- * Spreadsheets use semicolons or tabs if numbers have decimal commas, as in 12,50;3,20. So commas
- * are ignored if the other delimiters leave at most one decimal comma in each cell.
- * Spreadsheets do not quote the commas of a text then: those in brackets are ignored too, and those
- * before a space lose a tie.
- */
-export function delimitersOf(line: string): Delimiter[] {
-  const bare = line.replace(/"[^"]*"|\([^(),;\t|]*,[^();\t|]*\)/g, '')
-  const cells = bare.split(/[;\t|]/)
-  const hasDecimals = cells.length > 1 && cells.every((cell) => /^[^,]*(?:\d,\d[^,]*)?$/.test(cell))
-  const isProse = cells.length > 1 && !/,\S/.test(bare)
-  const commaCells = hasDecimals ? 0 : bare.split(',').length - (isProse ? 0.5 : 0)
-  const cellsBy = (delimiter: Delimiter): number => (delimiter === ',' ? commaCells : bare.split(delimiter).length)
-  return delimiters.toSorted((a, b) => cellsBy(b) - cellsBy(a))
+/** The usual delimiters that a line has outside of quotes. */
+export function delimitersIn(line: string): string[] {
+  const bare = line.replace(/"[^"]*"/g, '')
+  return [',', ';', '\t', '|'].filter((delimiter) => bare.includes(delimiter))
 }
 
 export function unquoted(cell: string): string {

@@ -5,6 +5,7 @@
  */
 import { isIP } from 'node:net'
 import { parseJson } from '../../lib/base/parse-json.js'
+import { jsonTokens } from '../common/parse-number.js'
 import { dockerRecord } from './container-logs.js'
 import type { InputNotes } from './input-notes.js'
 
@@ -20,14 +21,10 @@ export function isColumnNumber(by: string): boolean {
 /** Returns the value of a field, or null. Writes a note for unreadable or ambiguous lines. */
 export function fieldOf(line: string, by: string, notes: InputNotes): string | null {
   if (/^\s*\{/.test(line)) {
-    try {
-      const found = jsonField(line, by, notes)
-      const logged = found === null ? dockerRecord(line) : null
-      return logged === null ? found : fieldOf(logged.log.trimEnd(), by, notes)
-    } catch {
-      notes.once('json', `some lines are not JSON objects; they count as "(none)".${adviceOnJson(line)}`, line)
-      return null
-    }
+    const found = jsonField(line, by, notes)
+    if (found === undefined) notes.once('json', 'some lines are not JSON objects; they count as "(none)".', line)
+    const logged = found === null ? dockerRecord(line) : null
+    return logged === null ? found ?? null : fieldOf(logged.log.trimEnd(), by, notes)
   }
   if (isColumnNumber(by)) return columnAt(line, Number(by), notes)
   const isAccess = accessFields.includes(by as AccessField)
@@ -35,7 +32,8 @@ export function fieldOf(line: string, by: string, notes: InputNotes): string | n
   if (found !== undefined) return found
   const paired = pairField(line, by)
   if (paired !== null) return paired
-  const prefixed = prefixedJsonField(line, by, notes)
+  // JSON may follow a prefix, such as that of syslog.
+  const prefixed = line.trimEnd().endsWith('}') ? jsonField(line.slice(line.indexOf('{')), by, notes) : undefined
   if (prefixed !== undefined) return prefixed
   if (!isAccess && accessField(line, 'status') !== undefined) {
     const fields = 'remote, user, method, path, status or bytes'
@@ -44,40 +42,17 @@ export function fieldOf(line: string, by: string, notes: InputNotes): string | n
   }
   if (hasPairs(line)) return null
   const what = isAccess ? 'not in the common or combined format of access logs' : 'not JSON objects'
-  const advice = adviceOnJson(line) || ' A table needs --format csv or --format tsv.'
-  notes.once(isAccess ? 'access' : 'json', `some lines are ${what}; they count as "(none)".${advice}`, line)
+  const advice = 'A table needs --format csv or --format tsv.'
+  notes.once(isAccess ? 'access' : 'json', `some lines are ${what}; they count as "(none)". ${advice}`, line)
   return null
-}
-
-/** Returns advice for the first line of a JSON list or of an indented object, or an empty text. */
-function adviceOnJson(line: string): string {
-  if (/^\s*\[\s*(?:\{|$)/.test(line)) return " For a JSON list, use `jq -c '.[]' FILE | pull-gossip count`."
-  return line.trim() === '{' ? ' For indented JSON, use `jq -c . FILE | pull-gossip count`.' : ''
-}
-
-/** Reads JSON that follows a prefix, such as that of syslog. Undefined if there is no such JSON. */
-function prefixedJsonField(line: string, by: string, notes: InputNotes): string | null | undefined {
-  const from = line.indexOf('{')
-  if (from < 0 || !line.trimEnd().endsWith('}')) return undefined
-  try {
-    return jsonField(line.slice(from), by, notes)
-  } catch {
-    return undefined
-  }
 }
 
 /** Whether a line is incomplete JSON, or an incomplete line of an access log. */
 export function isTruncated(line: string): boolean {
-  if (!/^\s*\{/.test(line)) return isTruncatedAccessLine(line)
-  try {
-    parseJson(line)
-    return false
-  } catch {
-    return true
-  }
+  return /^\s*\{/.test(line) ? parseExactly(line) === undefined : isTruncatedAccessLine(line)
 }
 
-/** Returns a column between white space. Writes a note if the line looks like TSV or CSV. */
+/** Returns a column between white space. With `notes`, refuses a line that may be TSV or CSV. */
 export function columnAt(line: string, at: number, notes: InputNotes | null): string | null {
   const columns = line.trim().split(/\s+/)
   const found = columns[at - 1] || null
@@ -86,7 +61,7 @@ export function columnAt(line: string, at: number, notes: InputNotes | null): st
   const hasCommas = columns.length === 1 && /[,;]/.test(line)
   if (hasTabs || hasCommas) {
     const advice = hasTabs ? '--format tsv to split at tabs only' : '--format csv to split at commas'
-    notes.once('columns', `columns are split at any white space. Use ${advice}, or --format text if this is right.`, line)
+    notes.refuse(`columns are split at any white space. Use ${advice}, or --format text if this is right.`, line)
   }
   return found
 }
@@ -94,11 +69,12 @@ export function columnAt(line: string, at: number, notes: InputNotes | null): st
 /**
  * Returns a JSON field as text. `a.b` is the key "a.b", or "b" in the object at "a". Returns null
  * if the field is missing or null. Also returns null for an array or an object, with a note.
- *
- * @throws SyntaxError if the line is not JSON.
+ * Returns undefined if the line is not JSON.
  */
-function jsonField(line: string, path: string, notes: InputNotes): string | null {
-  const value = valueAtPath(parseJson(quoteLongNumbers(line)), path)
+function jsonField(line: string, path: string, notes: InputNotes): string | null | undefined {
+  const parsed = parseExactly(line)
+  if (parsed === undefined) return undefined
+  const value = valueAtPath(parsed, path)
   if (typeof value !== 'object') return value === undefined ? null : String(value)
   const [key] = Object.keys(value ?? {})
   if (key !== undefined) {
@@ -120,27 +96,15 @@ function valueAtPath(value: unknown, path: string): unknown {
   return undefined
 }
 
-/** Quotes the integers that a JavaScript number would round, so that long ids stay distinct. */
-function quoteLongNumbers(line: string): string {
-  if (!/\d{16}/.test(line)) return line
-  const pieces: string[] = []
-  for (let at = 0; at < line.length;) {
-    const quote = line.indexOf('"', at)
-    const from = quote < 0 ? line.length : quote
-    pieces.push(line.slice(at, from).replace(/-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?/g, quoteIfRounded))
-    at = from === line.length ? from : endOfString(line, from)
-    pieces.push(line.slice(from, at))
+/** Gives long integers as texts, because JavaScript would round ids. Undefined if the line is not JSON. */
+function parseExactly(line: string): unknown {
+  try {
+    // This rejects invalid text, on which `jsonTokens` would be slow.
+    const value = parseJson(line)
+    return /\d{16}/.test(line) ? parseJson(line.replace(jsonTokens, (one) => one.replace(/^-?\d{16,}$/, '"$&"'))) : value
+  } catch {
+    return undefined
   }
-  return pieces.join('')
-}
-
-function quoteIfRounded(number: string): string {
-  return number.length >= 16 && /^-?\d+$/.test(number) && !Number.isSafeInteger(Number(number)) ? `"${number}"` : number
-}
-
-/** The index after the string that starts at `from`. */
-function endOfString(line: string, from: number): number {
-  return Math.min(line.length, closingQuote(line, from + 1) + 1)
 }
 
 /**

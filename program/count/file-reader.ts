@@ -1,11 +1,9 @@
 /**
  * Reads each entry of one file once, tracks the file's position, and detects a rewrite.
  */
-import { plain } from '../common/text.js'
 import { parserOf, type LogEntry, type EntryParser, type Plan } from './entry-parsers.js'
 import { checksum, endOf, extendSteps, type FilePosition, type PartialLine } from './position.js'
 import { windowBytes, type TextFile } from './text-file.js'
-import { refuseArchive } from './unpack.js'
 
 /** An entry to count. */
 export type Count = {
@@ -94,7 +92,7 @@ export class FileReader {
       const { size, mtimeMs } = await this.file.stat()
       if (size === this.seen.size && mtimeMs === this.seen.mtimeMs) return null
       this.seen = { size, mtimeMs }
-      this.parser ??= await this.startParser()
+      if (this.parser === null || this.head.length === 0) this.parser = await this.startParser()
       this.chunks = this.file.read(this.latest.from + this.latest.text.length, this.latest.text.subarray(-windowBytes))
     }
     const chunk = await this.chunks.next()
@@ -109,15 +107,11 @@ export class FileReader {
    * An entry that is visibly truncated counts only if the file is rotated.
    */
   *last(isRotated: boolean): Generator<Count> {
-    const entries = [...this.parser?.end() ?? []]
+    const entries = [...this.parser?.end(isRotated) ?? []]
     // Any further text continues that entry, so a new parser must read it from its start.
     this.parser = null
-    for (const { bytes, name, isTruncated = false } of entries) {
+    for (const { bytes, name } of entries) {
       if (name === null || this.rest?.bytes === bytes) continue
-      if (isTruncated && !isRotated) {
-        this.plan.notes.once('unfinished', `the last line of ${plain(this.file.path)} is incomplete; it counts once it ends.`)
-        continue
-      }
       const count = this.countOf(name)
       this.rest = { bytes, name: count?.name ?? null }
       this.restTail = checksum(this.latest.text.subarray(-windowBytes))
@@ -135,13 +129,13 @@ export class FileReader {
     const { file, offset, column, rereadBytes } = this
     this.tail = this.currentTail()
     this.latest = { from: offset - this.tail.length, text: this.tail }
-    if (offset === 0) return parserOf(this.plan)
+    const plan = this.plan.encoding !== undefined && await file.hasMark() ? { ...this.plan, encoding: undefined } : this.plan
+    if (offset === 0) return parserOf(plan)
     const reread = rereadBytes === 0 ? Buffer.alloc(0) : await file.slice(offset - rereadBytes, offset)
-    return parserOf(this.plan, { head: await file.slice(0, headerBytes), column, reread })
+    return parserOf(plan, { head: await file.slice(0, headerBytes), column, reread })
   }
 
   private *take(chunk: Buffer): Generator<Count> {
-    if (this.head.length === 0) refuseArchive(chunk)
     this.activeAt = performance.now()
     this.tail = this.currentTail()
     const before = this.latest.text.subarray(-windowBytes)

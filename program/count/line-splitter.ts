@@ -1,5 +1,7 @@
 /**
- * Splits bytes into lines, and reports the size of each. Keeps only the beginning of a long line.
+ * Splits bytes into lines, and decodes them. Keeps only the beginning of a long line.
+ *
+ * A line ends with LF, CR LF or CR. Text mode on Windows can also turn CR LF into CR CR LF.
  */
 export type Line = {
   /** Without the line end. */
@@ -13,7 +15,27 @@ const newline = 0x0a
 const carriageReturn = 0x0d
 const byteOrderMark = Buffer.from('\ufeff')
 
+export type Decoder = InstanceType<typeof TextDecoder>
+
+export function decoderOf(encoding = 'utf-8'): Decoder {
+  return new TextDecoder(encoding, { fatal: true })
+}
+
+/**
+ * Returns the text without a byte order mark, or null if it is invalid or has a zero byte, as binary
+ * data and UTF-16 do. A cut line may end within a character.
+ */
+export function decodeLine({ text, isCut }: Pick<Line, 'text' | 'isCut'>, decoder: Decoder): string | null {
+  try {
+    return text.includes(0) ? null : (isCut ? decoderOf(decoder.encoding) : decoder).decode(text, { stream: isCut })
+  } catch {
+    return null
+  }
+}
+
 export class LineSplitter {
+  /** The carriage returns at the end of the last chunk. Only the next byte shows how many lines they end. */
+  private held: Buffer = Buffer.alloc(0)
   private kept: Buffer[] = []
   private keptBytes = 0
   private length = 0
@@ -22,20 +44,27 @@ export class LineSplitter {
   constructor(private readonly bytesMax: number) {}
 
   /** Yields the lines that end in this chunk. */
-  *take(chunk: Buffer): Generator<Line> {
-    let from = 0
-    for (let at = chunk.indexOf(newline); at >= 0; at = chunk.indexOf(newline, from)) {
-      this.keep(chunk.subarray(from, at))
-      this.length += 1
-      yield this.line()
-      from = at + 1
+  *take(given: Buffer): Generator<Line> {
+    const chunk = this.held.length === 0 ? given : Buffer.concat([this.held, given])
+    const next = (byte: number, from: number): number => {
+      const at = chunk.indexOf(byte, from)
+      return at < 0 ? chunk.length : at
     }
-    this.keep(chunk.subarray(from))
+    for (let [from, lf, cr] = [0, -1, -1];;) {
+      if (lf < from) lf = next(newline, from)
+      if (cr < from) cr = next(carriageReturn, from)
+      const at = Math.min(lf, cr)
+      const endsAtLf = lf - at <= 1 || (lf - at === 2 && chunk[at + 1] === carriageReturn)
+      this.keep(chunk.subarray(from, at))
+      if (endsAtLf && lf === chunk.length) return void (this.held = chunk.subarray(at))
+      from = (endsAtLf ? lf : at) + 1
+      yield this.line(from - at)
+    }
   }
 
-  /** Yields the last line if it has no line end. Zeros or a byte-order mark are not a line. */
+  /** Yields the last line unless LF has ended it. Zeros or a byte-order mark are not a line. */
   *end(): Generator<Line> {
-    if (this.keptBytes > 0 && !Buffer.concat(this.kept).equals(byteOrderMark)) yield this.line()
+    if (this.keptBytes > 0 && !Buffer.concat(this.kept).equals(byteOrderMark)) yield this.line(this.held.length)
   }
 
   private keep(piece: Buffer): void {
@@ -49,12 +78,9 @@ export class LineSplitter {
     this.keptBytes += Math.min(text.length, space)
   }
 
-  private line(): Line {
+  private line(endBytes: number): Line {
     const text = this.kept.length === 1 ? this.kept[0] as Buffer : Buffer.concat(this.kept)
-    let end = text.length
-    // Text mode on Windows can turn "\r\n" into "\r\r\n".
-    while (text[end - 1] === carriageReturn) end -= 1
-    const line = { text: text.subarray(0, end), bytes: this.length, isCut: this.isCut }
+    const line = { text, bytes: this.length + endBytes, isCut: this.isCut }
     this.kept = []
     this.keptBytes = 0
     this.length = 0

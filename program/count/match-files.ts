@@ -3,9 +3,12 @@
  *
  * A file with the same inode and fingerprint is the same file. Otherwise the fingerprint alone
  * decides, because editors, rsync, `copytruncate` and gzip put the same text into a new inode.
+ * Where the files leave it open whether lines are missed or count twice, the result has a doubt.
  */
+import { basename } from 'node:path'
+import { markedFilesMax } from '../common/limits.js'
 import type { FileReader } from './file-reader.js'
-import { hasFingerprint, hasHead, hasInode, isPrefixOf, mayBeRewriting, type FilePosition } from './position.js'
+import { hasFingerprint, hasInode, mayBeRewriting, sharedStepOf, type FilePosition } from './position.js'
 import { isAlike, isOlder, type OpenedFiles } from './rotation.js'
 import { windowBytes, type TextFile } from './text-file.js'
 
@@ -20,18 +23,14 @@ type Missed = {
   missed: TextFile[]
   /** Missed files that hold only a header or a copy. Only their future lines count. */
   startAtEnd: ReadonlySet<TextFile>
-  /** Names of files that may be the log of another program. */
-  doubtful: string[]
-  /** Names of files that hold a prefix of a counted file that is gone. */
-  copies: string[]
+  /** A sentence for each reason why the count may become wrong. */
+  doubts: string[]
 }
 
 export type MatchResult = Missed & {
   matches: Matches
   /** Whether the log is shorter than the counted text, and may be in the middle of a rewrite. */
   mayBeRewriting: boolean
-  /** Whether the log starts like the counted text, but continues differently. */
-  isEdited: boolean
   /** The time after which a modified file was taken as missed. Null if none is known. */
   sinceMs: number | null
 }
@@ -45,14 +44,17 @@ type Scan = {
   isLink: boolean
 }
 
-const noneMissed: Missed = { missed: [], startAtEnd: new Set(), doubtful: [], copies: [] }
+const ifOlder = 'If it has uncounted lines of this log, pipe it into count.'
 
-/** `counted` starts with the newest file. Files not modified after `sinceMs` are never missed. */
+const noneMissed: Missed = { missed: [], startAtEnd: new Set(), doubts: [] }
+
+/** `counted` starts with the newest file. `sinceMs` and `seen` are those of the position. */
 export async function matchFiles(
   counted: readonly CountedFile[],
   files: OpenedFiles,
   isLink: boolean,
-  sinceMs: number | null
+  sinceMs: number | null,
+  seen: readonly number[] | null
 ): Promise<MatchResult> {
   const { current, older } = files
   const rotated = older.filter(({ name }) => current !== null && isOlder(name, current.name, isLink))
@@ -64,19 +66,49 @@ export async function matchFiles(
   // inode does not either if nothing was counted: the log may have been copied and truncated.
   const isSameInode = [...matches].some(([{ position }, file]) => file === current && hasInode(file, position))
   if (last === undefined || current === null || (isSameInode && last.position.offset !== 0 && !hasCopy)) {
-    return { matches, ...noneMissed, mayBeRewriting: false, isEdited: false, sinceMs }
+    return { matches, ...noneMissed, mayBeRewriting: false, sinceMs }
   }
   const lastFile = matches.get(last)
   const isGone = lastFile === undefined || (lastFile !== current && !rotated.includes(lastFile))
   // Version 0.1.0 stored no time. The modification time of the file that it counted replaces it.
   const since = sinceMs ?? lastFile?.stats.mtimeMs ?? Infinity
+  const found = await findMissed(scan, current, last, since)
   return {
     matches,
-    ...await findMissed(scan, current, last.position, since),
+    ...found,
+    doubts: [...await lossOf(scan, current, last), ...found.doubts, ...unreadFiles(scan, files, since, seen)],
     mayBeRewriting: isGone && await mayBeRewriting(current, last.position),
-    isEdited: isGone && await hasHead(current, last.position),
     sinceMs: Number.isFinite(since) ? since : null
   }
+}
+
+/** Says that the newest counted file is lost. After `copytruncate`, its copy may lack the last counted lines. */
+async function lossOf(scan: Scan, current: TextFile, last: CountedFile): Promise<string[]> {
+  const { offset } = last.position
+  if (offset === 0 || filesOf([last], scan.matches).length > 0) return []
+  for (const file of scan.rotated) if (await isSureCopy(file, last, current)) return []
+  return [
+    `${current.name} was counted up to byte ${offset}, but no readable file in its folder has that text now. ` +
+    'If the log was moved or compressed, put it back as an older file. If it was edited or emptied, no exact count is possible.'
+  ]
+}
+
+/** Names the older files that are new, but are not read: they are unreadable, or seem older than the last scan. */
+function unreadFiles(scan: Scan, { unreadable, times }: OpenedFiles, sinceMs: number, seen: readonly number[] | null): string[] {
+  const { counted, matches } = scan
+  const causes = [...unreadable].flatMap(([path, why]) => ((times.get(path) ?? 0) > sinceMs ? why : []))
+  // A counted file that has been compressed in another format explains one of them.
+  const lostCount = counted.filter((one) => !matches.has(one) && (one.reader !== null || one.position.offset > 0)).length
+  const matched = new Set([...matches.values()].map(({ path }) => path))
+  const oldest = seen === null ? Infinity : seen[markedFilesMax] ?? -Infinity
+  const backdated = [...times].filter(([path, ms]) => {
+    const second = Math.floor(ms / 1_000)
+    return ms <= sinceMs && second > oldest && seen?.includes(second) === false && !matched.has(path)
+  })
+  return [
+    ...causes.length > lostCount ? causes.map((why) => `an older file cannot be read: ${why}`) : [],
+    ...backdated.map(([path]) => `${basename(path)} is new, but is dated before the last run. ${ifOlder}`)
+  ]
 }
 
 /** Fills `matches`. Returns whether a candidate for the newest file seems to be an old copy. */
@@ -122,20 +154,22 @@ async function matchCounted(scan: Scan, { current, older, all }: OpenedFiles, si
   return hasCopy
 }
 
-/** Finds files that were created and rotated after `sinceMs`. `last` is the newest counted file. */
-async function findMissed(scan: Scan, current: TextFile, last: FilePosition, sinceMs: number): Promise<Missed> {
+/** Finds files that were created and rotated after `sinceMs`. */
+async function findMissed(scan: Scan, current: TextFile, newest: CountedFile, sinceMs: number): Promise<Missed> {
   const { counted, rotated, matches, isLink } = scan
+  const last = newest.position
   const matched = new Set(matches.values())
   const free = rotated.filter((file) => !matched.has(file) && file.stats.mtimeMs > sinceMs)
   // The log's own inode may have been truncated and then renamed. That file is never a copy.
   const own = free.filter((file) => hasInode(file, last)).slice(0, 1)
   const hasCountedInode = (file: TextFile): boolean => counted.some(({ position }) => hasInode(file, position))
   const others = free.filter((file) => !own.includes(file) && (hasCountedInode(file) || isBornAfter(file, sinceMs)))
-  // A name must follow the pattern of the counted files: app.1.log may belong to another process.
+  // A name must have a date, or follow the pattern of the counted files: app.1.log may belong to another process.
   const examples = rotated.filter((file) => matched.has(file))
   const hasKnownPattern = ({ name }: TextFile): boolean => {
+    if (/\d{4}-\d\d-\d|\d{8}/.test(name)) return true
     if (examples.length > 0) return examples.some((example) => isAlike(name, example.name))
-    return name.startsWith(current.name) || (isLink && isAlike(name, current.name))
+    return !matches.has(newest) || name.startsWith(current.name) || (isLink && isAlike(name, current.name))
   }
   const [expected, unexpected] = [others.filter(hasKnownPattern), others.filter((file) => !hasKnownPattern(file))]
 
@@ -147,12 +181,25 @@ async function findMissed(scan: Scan, current: TextFile, last: FilePosition, sin
   // still has its inode, nothing was renamed.
   const mayGrow = others.filter((file) => !originals.includes(file) && (isLink || (!hasInode(current, last) && wasRenamed(file))))
   const added = [...originals.filter((file) => !copies.includes(file)), ...mayGrow]
+  const doubts = added.filter((file) => !hasKnownPattern(file)).map(({ name }) => {
+    return `${name} is named like an older file of ${current.name}, but may be the log of another program. ${ifOlder}`
+  })
+  for (const file of copies) {
+    const areSure = await Promise.all(counted.map((one) => isSureCopy(file, one, current)))
+    if (!areSure.includes(true))
+      doubts.push(`${file.name} starts like a counted file that is gone, and may be its copy. ${ifOlder}`)
+  }
   return {
     missed: [...own, ...copies, ...added.filter(hasKnownPattern)].sort(oldestFirst),
     startAtEnd: new Set([...copies, ...mayGrow]),
-    doubtful: added.filter((file) => !hasKnownPattern(file)).map(({ name }) => name),
-    copies: copies.map(({ name }) => name)
+    doubts
   }
+}
+
+/** Whether a file shares more with a counted one than the header, which the current file has too. */
+async function isSureCopy(file: TextFile, { position }: CountedFile, current: TextFile): Promise<boolean> {
+  const at = await sharedStepOf(file, position)
+  return at > 0 && !(await file.windowBefore(at)).equals(await current.windowBefore(at))
 }
 
 async function isSameFile({ position, reader }: CountedFile, file: TextFile): Promise<boolean> {
@@ -169,9 +216,9 @@ function filesOf(counted: readonly CountedFile[], matches: Matches): TextFile[] 
   return counted.flatMap((one) => matches.get(one) ?? (one.reader === null || one.reader.isRewritten ? [] : one.reader.file))
 }
 
-/** Whether a file is a copy of a counted file that is gone, and lacks its last lines. */
+/** Whether a file may be a copy of a counted file that is gone, and lacks its last lines. */
 async function isOldCopy(file: TextFile, { counted, matches }: Scan): Promise<boolean> {
-  for (const one of counted) if (filesOf([one], matches).length === 0 && await isPrefixOf(file, one.position)) return true
+  for (const one of counted) if (filesOf([one], matches).length === 0 && await sharedStepOf(file, one.position) > 0) return true
   return false
 }
 

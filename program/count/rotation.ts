@@ -16,10 +16,10 @@ export type OpenedFiles = {
   older: TextFile[]
   /** `current`, then `older`. */
   all: TextFile[]
-  /** An error message for each older file that cannot be read. */
-  unreadable: string[]
-  /** The latest modification time of any file with an older file's name. */
-  newestMs: number
+  /** An error message for each older file that cannot be read, by its path. */
+  unreadable: Map<string, string>
+  /** The modification time of each file with an older file's name, opened or not, by its path. */
+  times: Map<string, number>
 }
 
 type Query = {
@@ -33,7 +33,7 @@ type Query = {
   sinceMs: number
 }
 
-type Listing = { current: string | null; files: [path: string, ino: number][]; newestMs: number }
+type Listing = { current: string | null; files: [path: string, ino: number][]; times: Map<string, number> }
 
 const triesMax = 10
 
@@ -62,14 +62,14 @@ export function isOlder(name: string, base: string, isLink: boolean): boolean {
 export async function openLogFiles(query: Query): Promise<OpenedFiles> {
   for (let tries = 1;; tries += 1) {
     const listing = await list(query)
-    const unreadable: string[] = []
+    const unreadable = new Map<string, string>()
     const opened = await Promise.all(listing.files.map(([path]) => open(path, path === listing.current ? null : unreadable)))
     const isSame = opened.every((file, i) => file === null || file.stats.ino === listing.files[i]?.[1])
     const after = await list(query)
     const all = opened.filter((file) => file !== null)
     if ((isSame && JSON.stringify(after.files) === JSON.stringify(listing.files)) || tries === triesMax) {
       const current = all.find(({ path }) => path === listing.current) ?? null
-      return { current, older: all.filter((file) => file !== current), all, unreadable, newestMs: listing.newestMs }
+      return { current, older: all.filter((file) => file !== current), all, unreadable, times: listing.times }
     }
     for (const file of all) await file.close()
   }
@@ -96,14 +96,14 @@ async function list({ path, isLink, before, inodes, sinceMs }: Query): Promise<L
   const folders = new Set([current ?? path, ...(before === null ? [] : [before])].map(dirname))
   const files: Listing['files'] = []
   const seen = new Set<number>()
-  let newestMs = 0
+  const times = new Map<string, number>()
   const paths = [...folders].flatMap(pathsIn)
   // The current file comes first, so that its other names are skipped.
   for (const one of current === null ? paths : [current, ...paths.filter((other) => other !== current)]) {
     const stats = statsOrNull(one)
     if (stats?.isFile() !== true || seen.has(stats.ino)) continue
     const hasOlderName = one !== current && isOlder(basename(one), base, isLink)
-    if (hasOlderName) newestMs = Math.max(newestMs, stats.mtimeMs)
+    if (hasOlderName) times.set(one, stats.mtimeMs)
     // During compression, both the plain and the compressed file exist.
     const plain = unpackedName(one)
     const isDuplicate = hasOlderName && plain !== one && plain !== current && paths.includes(plain)
@@ -111,7 +111,7 @@ async function list({ path, isLink, before, inodes, sinceMs }: Query): Promise<L
     seen.add(stats.ino)
     files.push([one, stats.ino])
   }
-  return { current, files, newestMs }
+  return { current, files, times }
 }
 
 function unpackedName(name: string): string {
@@ -128,13 +128,13 @@ function addedTo(base: string, name: string): string {
 }
 
 /** Null if the file is missing. Other errors go into `unreadable`, or are thrown if it is null. */
-async function open(path: string, unreadable: string[] | null): Promise<TextFile | null> {
+async function open(path: string, unreadable: Map<string, string> | null): Promise<TextFile | null> {
   try {
     return await TextFile.open(path)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
     if (unreadable === null) throw error
-    unreadable.push(messageOf(error))
+    unreadable.set(path, messageOf(error))
     return null
   }
 }

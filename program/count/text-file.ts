@@ -1,12 +1,12 @@
 /**
- * Reads an open file by offsets in its text. For gzip and UTF-16, offsets refer to the UTF-8 text.
+ * Reads an open file by offsets in its text. For a packed file, offsets refer to the unpacked text.
  */
 import type { Stats } from 'node:fs'
 import { open, type FileHandle } from 'node:fs/promises'
 import { basename } from 'node:path'
 import { Failure } from '../common/exit-codes.js'
 import { statsOf } from './file-identity.js'
-import { formOf, textOf, type Form } from './unpack.js'
+import { formBytes, formOf, textOf, type Form } from './unpack.js'
 
 const chunkBytes = 262_144
 
@@ -14,7 +14,7 @@ const chunkBytes = 262_144
 export const windowBytes = 256
 
 export class TextFile {
-  private form: Form = 'plain'
+  private form: Form | null = null
 
   private constructor(
     readonly path: string,
@@ -40,9 +40,16 @@ export class TextFile {
     return basename(this.path)
   }
 
-  /** Whether the file is gzip or UTF-16. Such a file is read from its start, and must not grow. */
+  /** Whether the file is compressed or in UTF-16. Such a file is read from its start, and must not grow. */
   get isPacked(): boolean {
-    return this.form !== 'plain'
+    return this.form !== null && this.form !== 'utf-8'
+  }
+
+  /** Whether the text has a byte order mark. It is then read as UTF-8. */
+  async hasMark(): Promise<boolean> {
+    let hasMark = false
+    for await (const _ of textOf(this.rawChunks(), (form) => hasMark = form.startsWith('utf'))) break
+    return hasMark
   }
 
   /** Whether the stats belong to this file. */
@@ -108,7 +115,7 @@ export class TextFile {
   }
 
   private async detectForm(): Promise<void> {
-    this.form = formOf(await this.readAt(0, 4))
+    this.form = formOf(await this.readAt(0, formBytes))
   }
 
   /** The size without trailing zeros. Programs that preallocate a log leave them, as do crashes. */

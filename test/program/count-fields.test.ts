@@ -3,8 +3,8 @@
  */
 import * as fc from 'fast-check'
 import test, { type Test } from 'tape'
-import { gzipSync } from 'node:zlib'
-import { parserOf, type Format } from '../../program/count/entry-parsers.js'
+import { gzipSync, zstdCompressSync } from 'node:zlib'
+import { parserOf, type Format, type Plan } from '../../program/count/entry-parsers.js'
 import { accessField, isTruncated, pairField } from '../../program/count/extract-field.js'
 import { LineSplitter } from '../../program/count/line-splitter.js'
 import { InputNotes } from '../../program/count/input-notes.js'
@@ -13,6 +13,9 @@ import { CsvRows } from '../../program/count/csv-rows.js'
 import { textOf } from '../../program/count/unpack.js'
 import { holds } from '../support/property.js'
 
+/** A format, or flags for CSV. */
+type Flags = Format | Partial<Plan> & { inexact?: boolean }
+
 type Counted = { counts: Record<string, number>; warnings: string[] }
 
 async function* inChunks(bytes: Buffer, size: number): AsyncGenerator<Buffer> {
@@ -20,16 +23,17 @@ async function* inChunks(bytes: Buffer, size: number): AsyncGenerator<Buffer> {
 }
 
 /** Counts a text by a field, reading it in chunks of `size` bytes. */
-async function counted(text: string | Buffer, by: string, format: Format = 'auto', size = 65_536): Promise<Counted> {
+async function counted(text: string | Buffer, by: string, flags: Flags = 'auto', size = 65_536): Promise<Counted> {
   const warnings: string[] = []
-  const notes = new InputNotes((note) => warnings.push(note))
-  const entries = parserOf({ prefix: 'n', by, format, notes })
+  const { inexact, ...plan } = typeof flags === 'string' ? { format: flags, inexact: false } : flags
+  const notes = new InputNotes((note) => warnings.push(note), inexact)
+  const entries = parserOf({ prefix: 'n', by, format: 'csv', notes, ...plan })
   const counts = new Map<string, number>()
   const add = (name: string | null): void => {
     if (name !== null) counts.set(name.slice(2), (counts.get(name.slice(2)) ?? 0) + 1)
   }
   for await (const chunk of textOf(inChunks(Buffer.from(text), size))) for (const { name } of entries.take(chunk)) add(name)
-  for (const { name } of entries.end()) add(name)
+  for (const { name } of entries.end(true)) add(name)
   notes.checkField(by)
   return { counts: Object.fromEntries(counts), warnings }
 }
@@ -40,10 +44,15 @@ async function counts(
   text: string | Buffer,
   by: string,
   expected: Record<string, number>,
-  format?: Format
+  format?: Flags
 ): Promise<void> {
   const { counts: actual, warnings } = await counted(text, by, format)
   t.deepEqual([actual, warnings], [expected, []], what)
+}
+
+/** Resolves with the message with which counting stops. */
+function refusal(...args: Parameters<typeof counted>): Promise<string> {
+  return counted(...args).then(() => 'it was counted', (error: Error) => error.message)
 }
 
 const time = '[10/Oct/2026:13:55:36 +0000]'
@@ -198,7 +207,7 @@ test('finds a JSON field when keys have dots, numbers are long, or the value is 
 
 test('finds a column of CSV, TSV or text by number or by name', async (t) => {
   const csv = 'status,user\r\n200,"Smith, Zoë"\r\n404,"a ""b""\nc"\r\n200,5" pipe\r\n'
-  t.deepEqual((await counted(csv, '1', 'csv')).counts, { 200: 2, 404: 1 }, 'a column of CSV')
+  t.deepEqual((await counted(csv, '1', { header: 'yes' })).counts, { 200: 2, 404: 1 }, 'a column of CSV')
   await counts(t, 'by its name', csv, 'user', { 'Smith, Zoë': 1, 'a "b"\nc': 1, '5" pipe': 1 }, 'csv')
   await counts(t, 'semicolons, as spreadsheets write', '\ufeff"a b";c\n1,5;x\n', 'a b', { '1,5': 1 }, 'csv')
   await counts(t, 'a delimiter that Excel names', 'sep=;\na;b\n1,5;x\n', 'a', { '1,5': 1 }, 'csv')
@@ -208,11 +217,11 @@ test('finds a column of CSV, TSV or text by number or by name', async (t) => {
     '12,50;-3,20 €;1.204,40;Bern\n1,5;2;3;Rome\n',
     '4',
     { Bern: 1, Rome: 1 },
-    'csv'
+    { header: 'no', delimiter: ';' }
   )
-  await counts(t, 'as many decimal commas as semicolons', '12,50;Bern\n', '2', { Bern: 1 }, 'csv')
-  await counts(t, 'decimal commas between tabs', '12,50\t3,20\tBern;CH\n', '3', { 'Bern;CH': 1 }, 'csv')
-  await counts(t, 'semicolons within cells', '1,a;b,2\n7,5,c;d;e;f\n', '3', { 2: 1, 'c;d;e;f': 1 }, 'csv')
+  await counts(t, 'one delimiter', '12;"Bern, CH"\n', '2', { 'Bern, CH': 1 }, { header: 'no' })
+  for (const text of ['12,50;Bern\n', '12,50\t3,20\tBern\n', '1,a;b,2\n'])
+    t.match(await refusal(text, '2', { header: 'no' }), /may be split at.*--delimiter/, text)
   await counts(
     t,
     'as people type it',
@@ -239,8 +248,8 @@ test('finds a column of CSV, TSV or text by number or by name', async (t) => {
     t.deepEqual(actual, { Bern: 1 }, 'rows above the header')
     t.match(warnings.join(), /above the row with the column city/)
   }
-  t.match((await counted('a\tb\n1\t"x\ny"\n', 'b', 'tsv')).warnings.join(), /--format csv/)
-  t.match((await counted('a\t\tb\n', '2')).warnings.join(), /--format tsv/)
+  t.match(await refusal('a\tb\n1\t"x\ny"\n', 'b', 'tsv'), /--format csv/)
+  t.match(await refusal('a\t\tb\n', '2'), /--format tsv/)
   const access = '192.0.2.1 - - [10/Oct/2030:13:55:36 +0000] "GET / HTTP/1.1" 200 45\n'
   t.match(
     (await counted(access, 'stauts')).warnings.join(),
@@ -251,13 +260,12 @@ test('finds a column of CSV, TSV or text by number or by name', async (t) => {
       (await counted('city,status\nRome,200\n', by)).warnings.join(),
       /"\(none\)"\. A table needs --format csv or --format tsv\. The first is: city,status/
     )
-  t.match((await counted('200,alice\n', '1')).warnings.join(), /--format csv/)
+  t.match(await refusal('200,alice\n', '1'), /--format csv/)
   for (
     const [text, by, message] of [
       ['a,b\n1,2\n', 'c', /no column "c"; the first row has a, b/],
       [`a,b\n${'1,2\n'.repeat(100)}c,d\n`, 'c', /no column "c"; the first row has a, b/],
-      ['a,b\r1,2\r', 'b', /carriage returns/],
-      ['a,b\n"1,2\n3,4\n', '1', /no closing quote/]
+      ['a,b\n"1,2\n3,4\n', 'a', /no closing quote/]
     ] as const
   ) {
     await counted(text, by, 'csv').then(() => t.fail('it did not throw'), (error: Error) => t.match(error.message, message))
@@ -308,59 +316,67 @@ test('keeps long values distinct, and yields the same names in each encoding', a
   const wide = Buffer.from(`\ufeff${text}`, 'utf16le')
   await counts(t, 'a byte-order mark', `\ufeff${text}`, 'city', expected)
   await counts(t, 'UTF-16', wide, 'city', expected)
-  await counts(t, 'UTF-16 without a mark', wide.subarray(2), 'city', expected)
   await counts(t, 'UTF-16, big end first', Buffer.from(wide).swap16(), 'city', expected)
   await counts(t, 'gzip, in two members', Buffer.concat([gzipSync(text), gzipSync('')]), 'city', expected)
-  const old = await counted(Buffer.from(`${text}{"city":"\u0080 \u0092"}\n`, 'latin1'), 'city')
-  t.deepEqual(old.counts, { ...expected, '€ ’': 1 }, 'Windows-1252')
-  t.match(old.warnings.join(), /read as Windows-1252/)
-  const stray = Buffer.concat([Buffer.from('{"city":"Zürich '), Buffer.from([0xe8]), Buffer.from('"}\n')])
-  t.deepEqual((await counted(stray, 'city')).counts, { 'Zürich è': 1 }, 'one stray byte')
-  t.match((await counted('a b\ra c\r', '1')).warnings.join(), /carriage returns/)
-  await counted(Buffer.from('28b52ffd0000', 'hex'), 'a').then(
-    () => t.fail('it did not throw'),
-    (error: Error) => t.match(error.message, /zstd.*zstdcat/)
+  await counts(t, 'zstd, in two frames', Buffer.concat([zstdCompressSync(''), zstdCompressSync(wide)]), 'city', expected)
+  const old = Buffer.from(`${text}{"city":"\u0080 \u0092"}\n{"city":"CAFÉ®"}`, 'latin1')
+  await counts(
+    t,
+    'Windows-1252',
+    old,
+    'city',
+    { ...expected, '€ ’': 1, 'CAFÉ®': 1 },
+    { format: 'auto', encoding: 'windows-1252' }
+  )
+  t.match(await refusal(Buffer.from('fd377a585a00', 'hex'), 'a'), /xz.*xzcat/)
+})
+
+test('counts no line that is invalid in its encoding', async (t) => {
+  const text = 'city\nBern\nZürich\nRome'
+  for (const bytes of [Buffer.from(text, 'latin1'), Buffer.from(text, 'utf16le'), Buffer.from('city\nCafé', 'latin1')])
+    for (const format of ['csv', 'text'] as const) t.match(await refusal(bytes, 'city', format), /not text in UTF-8.*--encoding/)
+  t.match(await refusal(Buffer.from('\ufeffa\ud800b\n', 'utf16le'), '1'), /not valid UTF-16/)
+  const { counts: actual, warnings } = await counted(Buffer.from(text, 'latin1'), 'city', { inexact: true })
+  t.deepEqual([actual, warnings.length], [{ Bern: 1, Rome: 1 }, 1], '--inexact leaves it out')
+})
+
+test('counts the same lines whatever ends them, wherever a chunk ends', async (t) => {
+  for (const end of ['\n', '\r\n', '\r', '\r\r\n']) {
+    for (const size of [1, 2, 3, 100]) {
+      const table = await counted(['id,city', '1,Bern', '', '2,"Ro', 'me"', ''].join(end), 'city', 'csv', size)
+      t.deepEqual(table.counts, { Bern: 1, 'Ro\nme': 1 }, `${JSON.stringify(end)} in pieces of ${size}`)
+    }
+  }
+  const texts = fc.string({ unit: fc.constantFrom('a', '\r', '\n') }).map((text) => `${text}z`)
+  await holds(
+    t,
+    'lines and their sizes',
+    fc.property(texts, fc.nat(12), (text, at) => {
+      const splitter = new LineSplitter(99)
+      const lines = [text.slice(0, at), text.slice(at)].flatMap((piece) => [...splitter.take(Buffer.from(piece))])
+      lines.push(...splitter.end())
+      return lines.map((line) => line.text).join() === text.split(/\r?\r?\n|\r/).join() &&
+        lines.reduce((sum, { bytes }) => sum + bytes, 0) === text.length
+    })
   )
 })
 
-test('reads plain and gzip data when they alternate, as in `cat app.log*`', async (t) => {
-  const line = (i: number): string => `{"a":${i}}\n`
-  const packed = (i: number): Buffer => gzipSync(line(i))
-  const named = Buffer.from(packed(2))
-  named[3] = 0x08
-  const all = Buffer.concat([
-    Buffer.from(line(1) + line(1)),
-    packed(1),
-    named.subarray(0, 10),
-    Buffer.from('app.log\0'),
-    named.subarray(10),
-    Buffer.from(`${line(3)}{"a":`),
-    gzipSync('4}\n'),
-    Buffer.alloc(512)
-  ])
-  for (const size of [1, 2, 3, 7, 64, 65_536])
-    t.deepEqual(
-      await counted(all, 'a', 'auto', size),
-      { counts: { 1: 3, 2: 1, 3: 1, 4: 1 }, warnings: [] },
-      `in pieces of ${size}`
-    )
-  const text = Array.from({ length: 50_000 }, (_, i) => line(i % 2)).join('')
-  await counts(t, 'none is lost at the end of what was compressed', Buffer.concat([gzipSync(text), Buffer.from(line(0))]), 'a', {
-    0: 25_001,
-    1: 25_000
-  })
+test('refuses compressed data when it is damaged, cut, or joined with plain text', async (t) => {
+  const text = Array.from({ length: 500 }, (_, i) => `{"a":${i % 2}}\n`).join('')
+  for (const packed of [gzipSync(text), zstdCompressSync(text)]) {
+    for (const size of [1, 3, 65_536])
+      t.deepEqual(
+        (await counted(Buffer.concat([packed, packed]), 'a', 'auto', size)).counts,
+        { 0: 500, 1: 500 },
+        `pieces of ${size}`
+      )
+    for (const bytes of [packed.subarray(0, 5), packed.subarray(0, -3), Buffer.concat([packed, Buffer.from(text)])])
+      t.match(await refusal(bytes, 'a'), /cannot be unpacked to its end/)
+    t.match(await refusal(Buffer.concat([Buffer.from(text), packed]), 'a'), /not text/)
+  }
   const torn = gzipSync(text)
   torn.writeUInt8(torn.readUInt8(torn.length - 8) ^ 1, torn.length - 8)
-  await counted(torn, 'a').then(
-    () => t.fail('it did not throw'),
-    (error: Error) => t.match(error.message, /cannot be unpacked to its end: .*check/)
-  )
-  for (const end of [5, 12, 500, torn.length - 3]) {
-    await counted(torn.subarray(0, end), 'a').then(
-      () => t.fail('it did not throw'),
-      (error: Error) => t.match(error.message, /cannot be unpacked to its end: unexpected end of file/, `${end} bytes`)
-    )
-  }
+  t.match(await refusal(torn, 'a'), /cannot be unpacked to its end: .*check/)
 })
 
 test('skips the hole of zeros when a program keeps its offset after a truncation', async (t) => {
@@ -432,39 +448,32 @@ test("recognises the names of a log's older files, and rejects those of other lo
   t.end()
 })
 
-test('reads a W3C value with spaces when it is quoted or between tabs, and warns otherwise', async (t) => {
+test('reads a W3C value with spaces when it is quoted or between tabs, and refuses it otherwise', async (t) => {
   const head = '#Fields: time cs(User-Agent) sc-status\n'
   const quoted = `${head}10:00 "Fox (a ""b"" c)" 200\n10:01 "" 404\n10:02 "stray 500\n`
   for (const by of ['sc-status', '3']) await counts(t, `quoted, by ${by}`, quoted, by, { 200: 1, 404: 1, 500: 1 })
   await counts(t, 'the text itself', quoted, 'cs(User-Agent)', { 'Fox (a "b" c)': 1, '(none)': 1, '"stray': 1 })
   await counts(t, 'tabs', `${head}10:00\tFox 1.0\t200\n10:01\t\t404\n`, 'sc-status', { 200: 1, 404: 1 })
-  t.match((await counted(`${head}10:00 Fox 1.0 200\n`, 'sc-status')).warnings.join(), /more values than #Fields.*Fox 1\.0/)
+  t.match(await refusal(`${head}10:00 Fox 1.0 200\n`, 'sc-status'), /more values than #Fields.*Fox 1\.0/)
 })
 
-test('warns when a row has more cells than the header, unless they are empty', async (t) => {
-  t.match((await counted('who,state\nDoe, Jo,ok\n', 'state', 'csv')).warnings.join(), /more cells.*Doe, Jo,ok/)
+test('refuses a row when it has more cells than the header, unless they are empty', async (t) => {
+  t.match(await refusal('who,state\nDoe, Jo,ok\n', 'state', 'csv'), /more cells.*Doe, Jo,ok/)
   await counts(t, 'a delimiter at the end', 'who,state\njo,ok,\n', 'state', { ok: 1 }, 'csv')
 })
 
 test('splits at semicolons when the cells have commas', async (t) => {
   await counts(t, 'in the header', 'Ort;Preis, netto, alt\nUlm;1\n', 'Ort', { Ulm: 1 }, 'csv')
   await counts(t, 'in the name', 'Ort;Preis, netto, alt\nUlm;1\n', 'Preis, netto, alt', { 1: 1 }, 'csv')
-  await counts(t, 'by number', 'Doe, Jo;1\nRoe (a,b);1\n', '2', { 1: 2 }, 'csv')
+  await counts(t, 'by number', 'Doe, Jo;1\nRoe (a,b);1\n', '2', { 1: 2 }, { header: 'no', delimiter: ';' })
   await counts(t, 'commas and a semicolon', 'id, a;b\n1, x\n', 'id', { 1: 1 }, 'csv')
 })
 
-test('skips a header above figures when the column is a number, and says what it guessed', async (t) => {
-  const headed = await counted('who,code\njo,200\nwho,code\nal,200\n', '1', 'csv')
-  t.deepEqual(headed.counts, { jo: 1, al: 1 })
-  t.match(headed.warnings.join(), /who,code.*not counted/)
-  t.deepEqual((await counted('Calls in 2030\n\nwho;code\njo;200\n', '2', 'csv')).counts, { 200: 1 }, 'below a title')
-  const words = await counted('jo,ok\nal,late\n', '2', 'csv')
-  t.deepEqual(words.counts, { ok: 1, late: 1 })
-  t.match(words.warnings.join(), /jo,ok.* is counted/)
-  t.deepEqual((await counted('jo,failed\njo,200\n', '1', 'csv')).counts, { jo: 2 }, 'a word that comes again is no name')
-  await counts(t, 'no header', 'jo,200\nal,200\n', '2', { 200: 2 }, 'csv')
-  for (const gap of ['-', 'NULL', 'n/a'])
-    t.deepEqual((await counted(`jo,${gap}\nal,7\n`, '1', 'csv')).counts, { jo: 1, al: 1 }, `${gap} for a figure`)
+test('needs to be told of a header when the column is a number', async (t) => {
+  const text = 'who,code\njo,200\nwho,code\nal,200\n'
+  t.match(await refusal(text, '1', 'csv'), /--header yes or --header no/)
+  await counts(t, 'a header', text, '1', { jo: 1, al: 1 }, { header: 'yes' })
+  await counts(t, 'no header', text, '1', { who: 2, jo: 1, al: 1 }, { header: 'no' })
   await counts(t, 'a year as a name', 'who,2030\njo,5\n', '2030', { 5: 1 }, 'csv')
 })
 
@@ -472,5 +481,9 @@ test('names the cause when the field or the whole file is a JSON list', async (t
   const { warnings } = await counted('{"tags":["a","b"]}\n', 'tags')
   t.deepEqual(warnings.map((one) => /tags is a list.*--by tags\.0/.test(one)), [true])
   t.match((await counted('{"user":{"id":1}}\n', 'user')).warnings.join(), /user is an object.*--by user\.id/)
-  t.match((await counted('[{"a":1},{"a":2}]\n', 'a')).warnings.join(), /jq -c '\.\[\]'/)
+  for (const text of ['[{"a":1},{"a":2}]\n', '\ufeff\n[\r\n  {"a":1}\r\n]', '[ {\n', '[]'])
+    t.match(await refusal(text, 'a'), /jq -c '\.\[\]'/, text)
+  t.match(await refusal('{\n  "a": 1\n}\n', 'a'), /jq -c \. FILE/)
+  await counts(t, 'a log in brackets', '[{main}] a=1\n[INFO] a=1\n', 'a', { 1: 2 })
+  await counts(t, 'as text', '[\n', '1', { '[': 1 }, 'text')
 })

@@ -22,6 +22,7 @@ test('counts each line once, or reports its loss, through random rotations and c
       )
     if (history.mustWarn && history.warnings.length === 0)
       t.fail(`SEED=${seed}: ${history.lost.size} lines were lost without a warning`)
+    if (history.wrongDoubts.length > 0) t.fail(`SEED=${seed}: a healthy rotation is refused: ${history.wrongDoubts.join(' | ')}`)
     await history.close()
   }
   t.pass(`${toldOf(seeds)}; ${lost} lines were lost with files that were emptied, and reported`)

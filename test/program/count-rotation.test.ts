@@ -46,7 +46,7 @@ test('counts a followed file once in later runs when its gzip copy is newer and 
     warnings.push(...history.warnings)
     await history.close()
   }
-  t.ok(warnings.some((text) => text.includes('.gz starts like a counted file')), 'and warns of it')
+  t.deepEqual(warnings, [], 'and has no doubt')
 })
 
 test('counts each line once when the log grows and is counted between copy and truncation', async (t) => {
@@ -57,6 +57,8 @@ test('counts each line once when the log grows and is counted between copy and t
     history.empty()
     for (let runs = 0; runs < 2; runs += 1) await history.run(false)
     t.deepEqual(history.wrong(), [], `seed ${seed}`)
+    // A copy that has little more than a long header proves nothing.
+    if (history.header === '') t.deepEqual(history.wrongDoubts, [], 'and has no doubt')
     await history.close()
   }
 })
@@ -104,7 +106,7 @@ test('counts a missed file when an uncounted backup has the same text', async (t
       t.deepEqual(history.wrong(), [], `${name}, seed ${seed}`)
       // With only a long header, a new file looks like a copy.
       t.ok(
-        history.lost.size === 0 || history.warnings.some((text) => text.includes('is taken for a copy')),
+        history.lost.size === 0 || history.warnings.some((text) => text.includes('may be its copy')),
         'and nothing was lost'
       )
       await history.close()
@@ -136,17 +138,15 @@ test('counts late lines when a missed file had only a header', async (t) => {
   }
 })
 
-test("warns of a file that may be another program's log, even when it has only a header", async (t) => {
-  const warnings: string[] = []
+test('has no doubt when a log without lines is rotated twice under any pattern of names', async (t) => {
   for (let seed = 1; seed <= 12; seed += 1) {
     const history = new History(seed, 'rename')
     await history.run(false)
-    history.do('rotate', 'pack', 'rotate', 'write')
+    history.do('rotate', 'pack', 'rotate', 'write', 'finish')
     await history.run(false)
-    warnings.push(...history.warnings)
+    t.deepEqual([history.wrong(), history.wrongDoubts], [[], []], `seed ${seed}`)
     await history.close()
   }
-  t.ok(warnings.some((text) => text.startsWith('app.1.log is named like an older file')), warnings.join(' | '))
 })
 
 test('counts a file once when the program dies before reading it and an equal backup is overwritten', async (t) => {

@@ -6,6 +6,7 @@ import {
   appendFileSync,
   closeSync,
   copyFileSync,
+  cpSync,
   openSync,
   readFileSync,
   realpathSync,
@@ -14,6 +15,7 @@ import {
   statSync,
   symlinkSync,
   truncateSync,
+  utimesSync,
   writeFileSync,
   writeSync
 } from 'node:fs'
@@ -22,7 +24,7 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { gzipSync } from 'node:zlib'
+import { gzipSync, zstdCompressSync } from 'node:zlib'
 import test, { type Test } from 'tape'
 import { markedFilesMax, patienceMs } from '../../program/common/limits.js'
 import { untilLaterThan } from '../support/file-times.js'
@@ -114,18 +116,11 @@ test('counts each line once, including late lines, when a followed log is rotate
   await counts(59)
   t.deepEqual(warnings().split('\n').filter((line) => !line.includes('waiting for it')), [''], 'no warning is printed')
 
-  const same = readFileSync(log)
   truncateSync(log)
-  await pass(2 * patienceMs)
-  appendFileSync(log, same)
-  await counts(61)
-  follower.kill('SIGTERM')
-  t.deepEqual(await once(follower, 'exit'), [143, null])
-  t.equal(
-    await says(t, ['counter', 'get', 'n', '--host', 'counting']),
-    '61',
-    'the same text counts again where the log was seen to be empty'
-  )
+  follower.send('go on')
+  follower.on('message', () => follower.send('go on'))
+  t.deepEqual(await soon(once(follower, 'close')), [1, null], 'it fails when the log is emptied without a copy')
+  t.match(warnings(), /no readable file in its folder has that text/)
 })
 
 test('follows a link to its next target, and counts targets that it missed between runs', async (t) => {
@@ -168,24 +163,84 @@ test('catches up when the log grew or was rotated between runs', async (t) => {
   await holds(t, 'counting', '/counters/w%2Fcutting', 1)
 
   appendFileSync(log, lines(3))
-  writeFileSync(join(folder, 'app-20300101.log.gz'), gzipSync(readFileSync(log)))
+  writeFileSync(join(folder, 'app-20300101.log.zst'), zstdCompressSync(readFileSync(log)))
   rmSync(log)
   writeFileSync(join(folder, 'app-20300102.log'), lines(4))
   writeFileSync(log, lines(5))
   t.equal(await count(), '12 lines', 'two rotations, one file compressed')
   t.equal(await count(), '0 lines')
-
-  appendFileSync(log, lines(1))
-  writeFileSync(log, lines(2))
-  const { out, err } = await run(['count', log, '--by', '3', '--name', 'w', '--host', 'counting'])
-  t.equal(out, '2 lines\n')
-  t.match(err, /that file is gone or was emptied, and its folder has no copy/, 'warns of the loss')
-  const text = readFileSync(log, 'utf8')
-  writeFileSync(log, `${text.slice(0, -2)}x\n${lines(20)}`)
-  t.equal(await count(), '22 lines', 'counts changed text as a new file')
 })
 
-test('skips an older file and warns when a loop names every file of a folder', async (t) => {
+test('counts nothing until it is told to go on when lines may be missing or count twice', async (t) => {
+  await hosted(t, 'counting')
+  const rotate = (log: string, missed: string): void => {
+    renameSync(log, `${log}.2`)
+    writeFileSync(missed, lines(4))
+    writeFileSync(log, lines(3))
+  }
+  const accidents: [RegExp, number, (log: string) => void][] = [
+    [/no readable file/, 3, (log) => writeFileSync(log, lines(3))],
+    [/no readable file/, 50, (log) => writeFileSync(log, readFileSync(log, 'utf8').replace(/\d\n$/, 'x\n'))],
+    [/another program/, 3, (log) => rotate(log, log.replace(/log$/, '1.log'))],
+    [/dated before the last run/, 3, (log) => (rotate(log, `${log}.1`), utimesSync(`${log}.1`, 1e9, 1e9))],
+    [/cannot be read.*xz/, 3, (log) => (rotate(log, `${log}.1.xz`), writeFileSync(`${log}.1.xz`, 'fd377a585a00', 'hex'))]
+  ]
+  for (const [why, total, happen] of accidents) {
+    const log = join(scratchFolder(), 'app.log')
+    const count = async (...flags: string[]): Promise<unknown[]> => {
+      const { code, out, err } = await run(['count', log, '--host', 'counting', ...flags])
+      return [code, out, why.test(err)]
+    }
+    writeFileSync(log, lines(50))
+    await count()
+    happen(log)
+    t.deepEqual(await count(), [1, '', true], why.source)
+    t.deepEqual(await count('--inexact'), [1, `${total} lines\n`, true])
+    renameSync(log, `${log}.0`)
+    writeFileSync(log, lines(1))
+    t.deepEqual(await count(), [0, '1 lines\n', false], 'once is enough')
+  }
+})
+
+test('goes on when an idle log is rotated until its last counted file is deleted', async (t) => {
+  await hosted(t, 'counting')
+  const log = join(scratchFolder(), 'app.log')
+  const count = (): Promise<string> => says(t, ['count', log, '--name', 'i', '--host', 'counting'])
+  writeFileSync(log, lines(2))
+  t.equal(await count(), '2 lines')
+  for (const more of [0, 0, 3]) {
+    renameSync(log, `${log}.1`)
+    writeFileSync(log, lines(more))
+    t.equal(await count(), `${more} lines`)
+  }
+})
+
+test('continues in the given encoding after a refusal, and lets a byte-order mark win', async (t) => {
+  await hosted(t, 'counting')
+  const file = join(scratchFolder(), 'a.csv')
+  const count = ['count', '--by', 'city', '--name', 'c', '--host', 'counting']
+  const flags = ['--encoding', 'windows-1252', '--format', 'csv']
+  writeFileSync(file, 'city\rBern\r')
+  t.equal(await says(t, [...count, file]), '1 lines')
+  appendFileSync(file, 'Zürich\r', 'latin1')
+  t.equal((await run([...count, file])).code, 1)
+  t.equal(await says(t, [...count, file, ...flags]), '1 lines')
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    const input = gzipSync(Buffer.from('\ufeffcity\nZürich\n', encoding))
+    writeFileSync(`${file}${encoding}`, input)
+    await says(t, [...count, `${file}${encoding}`, ...flags])
+    await run([...count, ...flags], { input })
+  }
+  const half = Buffer.from('city\nZürich\n')
+  for (const [piece, expected] of [[half.subarray(0, 7), 0], [half.subarray(7), 1]] as const) {
+    appendFileSync(`${file}.half`, piece)
+    t.equal(await says(t, [...count, `${file}.half`]), `${expected} lines`, 'a writer may pause within a character')
+  }
+  await holds(t, 'counting', '/counters/c%2FBern', 1)
+  await holds(t, 'counting', '/counters/c%2FZ%C3%BCrich', 6)
+})
+
+test('refuses an older file when a loop names every file of a folder', async (t) => {
   await hosted(t, 'counting')
   const log = join(scratchFolder(), 'app.log')
   const count = async (path: string): Promise<string> => {
@@ -200,13 +255,13 @@ test('skips an older file and warns when a loop names every file of a folder', a
   for (const more of ['5 lines\n', '0 lines\n']) {
     t.match(
       await count(`${log}.1`),
-      /^0 lines\ncount: app\.log\.1 was counted as an older file of app\.log.* Count app\.log alone/,
+      /^pull-gossip: app\.log\.1 seems to be an older file of app\.log.* Count app\.log alone/,
       'before the log, and after it'
     )
     t.equal(await count(log), more)
   }
-  writeFileSync(`${log}.2`, lines(4))
-  t.equal(await count(`${log}.2`), '4 lines\n', 'an older file that was not counted')
+  writeFileSync(`${log}.1.gz`, gzipSync(readFileSync(`${log}.1`)))
+  t.match(await count(`${log}.1.gz`), /^pull-gossip: .* older file/, 'also when it is compressed')
 })
 
 test('counts late lines when a file had only a header at its rotation', async (t) => {
@@ -219,7 +274,7 @@ test('counts late lines when a file had only a header at its rotation', async (t
   writeFileSync(log, header)
   renameSync(log, `${log}.1`)
   writeFileSync(log, header + lines(3))
-  t.equal(await count(), '5 lines')
+  t.equal((await run(['count', log, '--name', 'h', '--host', 'counting', '--inexact'])).out, '5 lines\n')
   appendFileSync(`${log}.1`, lines(2))
   t.equal(await count(), '2 lines')
 
@@ -390,6 +445,33 @@ test('sends a batch again when the host stops before accepting it', async (t) =>
   }).listen(socket)
   t.teardown(() => ending.close())
   await once(ending, 'listening')
-  t.equal(await says(t, ['count', '--socket', socket], 'one\ntwo\n'), '2 lines')
+  const { code, out, err } = await run(['count', '--socket', socket], { input: 'one\ntwo\n' })
+  t.deepEqual([code, out, /may count twice/.test(err)], [1, '2 lines\n', true])
   t.equal(asked, 3)
+})
+
+test('counts each line once when the host crashes while it writes a batch', async (t) => {
+  const folder = scratchFolder()
+  const [log, data] = [join(folder, 'app.log'), join(folder, 'data')]
+  const journal = join(data, 'journal')
+  const first = await hosted(t, 'crashing', '--journal', data, '--limit', 'syncMs=60000')
+  await says(t, ['counter', 'incr', 'starts', '--host', 'crashing'])
+  const before = statSync(journal).size
+  writeFileSync(log, lines(300))
+  const count = ['count', log, '--by', '3', '--name', 'b', '--host', 'crashing']
+  await says(t, count)
+  first.signal('SIGKILL')
+  await first.end
+  const after = statSync(journal).size
+  for (const share of [0.2, 0.5, 0.8]) {
+    const crashed = `${data}${share}`
+    cpSync(data, crashed, { recursive: true, filter: (path) => !statSync(path).isSocket() })
+    truncateSync(join(crashed, 'journal'), before + Math.floor(share * (after - before)))
+    const host = await hosted(t, 'crashing', '--journal', crashed)
+    await says(t, count)
+    const rows = (await says(t, ['names', '--prefix', 'b/', '--csv', '--host', 'crashing'])).split('\n').slice(1)
+    t.deepEqual([rows.length, rows.filter((row) => !row.endsWith(',1')).length], [300, 0], `the disk has ${share} of it`)
+    host.signal('SIGKILL')
+    await host.end
+  }
 })

@@ -30,7 +30,7 @@ test('ignores line ends that a capture tool adds at any position', async (t) => 
     t.deepEqual(await run(['decode'], { input: inPackets(capture, size) }), clean, `packets of ${size} bytes`)
 })
 
-test('reads a capture in any saved form, and warns about other encodings', async (t) => {
+test('reads a capture in any saved form, and refuses other encodings', async (t) => {
   const clean = await run(['decode'], { input: capture })
   const ofWindows = String(capture).replaceAll('\n', '\r\n')
   for (
@@ -40,9 +40,8 @@ test('reads a capture in any saved form, and warns about other encodings', async
     ] as const
   ) t.deepEqual(await run(['decode'], { input }), clean, how)
   const { code, out, err } = await run(['decode'], { input: Buffer.from('{"v":1,"h":"Zoë","i":"1","x":"0"}\n\n', 'latin1') })
-  t.equal(code, 0)
-  t.match(out, /Zoë~1/)
-  t.match(err, /not in UTF-8.*Windows-1252/)
+  t.deepEqual([code, out], [2, ''])
+  t.match(err, /UTF-8/)
 })
 
 test('a capture may begin and end within a frame', async (t) => {
@@ -60,11 +59,11 @@ test('reads a compressed capture, and reports truncation and unknown compression
   t.ok(cut.out.length > 100 && clean.out.startsWith(cut.out), 'what comes before is printed')
   t.match(
     cut.err,
-    /^pull-gossip: this cannot be unpacked to its end: unexpected end of file\. What could be unpacked was read\.\n$/
+    /^pull-gossip: this cannot be unpacked to its end: unexpected end of file\..*\n$/
   )
-  const { code, err } = await run(['decode'], { input: Buffer.from('28b52ffd0000', 'hex') })
+  const { code, err } = await run(['decode'], { input: Buffer.from('fd377a580000', 'hex') })
   t.equal(code, 2)
-  t.match(err, /compressed with zstd, .*`zstdcat FILE \| pull-gossip …`/)
+  t.match(err, /compressed with xz; .*`xzcat FILE \| pull-gossip …`/)
 })
 
 test('refuses input that is not a capture', async (t) => {

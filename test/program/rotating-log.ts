@@ -65,10 +65,11 @@ export class History {
   /** The number of lines written. */
   private written = 0
   /** How each file begins. */
-  private readonly header: string
+  readonly header: string
   private rest = ''
   readonly lost = new Set<number>()
   mustWarn = false
+  private wasEmptied = false
   private isFollowed = false
 
   constructor(seed: number, way?: 'rename' | 'copy' | 'link') {
@@ -193,6 +194,15 @@ export class History {
       if (value !== 1 && !(value === 0 && this.lost.has(i))) wrong.push(`line ${i}: ${value}`)
     }
     return wrong
+  }
+
+  /**
+   * The reasons for a refusal, if no line was destroyed. One is right: when an empty log is copied
+   * to app.1.log, nothing tells that file from the log of another program.
+   */
+  get wrongDoubts(): string[] {
+    const isRight = (text: string): boolean => this.way === 'copy' && /^app\.\d+\.log.* another program/.test(text)
+    return this.wasEmptied ? [] : this.warnings.filter((text) => !text.startsWith('no line has the field') && !isRight(text))
   }
 
   async close(): Promise<void> {
@@ -321,6 +331,7 @@ export class History {
   private begin(): void {
     if (this.draw(4) > 0) return
     this.finish()
+    this.wasEmptied = true
     rmSync(join(this.folder, this.scheme.name(99)), { force: true })
     // A file that is created and truncated between two polls leaves no trace.
     const { lost, lines } = this.lose(this.log)
@@ -348,7 +359,7 @@ export class History {
       const [, name] = /^(\S+) (?:is named like an older file|starts like a counted file)/.exec(text) ?? []
       if (name !== undefined) this.lose(join(this.folder, name))
     }
-    const notes = new InputNotes(note)
+    const notes = new InputNotes(note, true)
     const plan = { prefix: 'n', by: '3', format: 'text' as const, notes }
     const input = await inputOf(this.log, { name: 'n', by: '3' }) as LogPath
     const screen = { progress: () => {}, note }

@@ -14,7 +14,7 @@ test('refuses a value of JSON.rawJSON, which readers would get rounded', async (
   const store = createStore({ host: 'alpha' })
   const id = (JSON as unknown as { rawJSON(text: string): { rawJSON: string } }).rawJSON('1232486013429874689')
   t.equal(thrown(() => store.register('last').write({ id })), 'ERR_OPTION')
-  t.equal(thrown(() => records(store, 'post/').insert({ id })), 'ERR_OPTION')
+  t.equal(thrown(() => records(store, 'post/').insert({ order: id })), 'ERR_OPTION')
   t.deepEqual(store.names(), [])
   store.register('last').write({ ...id })
   t.deepEqual(store.register('last').value, { rawJSON: id.rawJSON }, 'a plain object may have that key')
