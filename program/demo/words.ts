@@ -50,7 +50,9 @@ export function deal(files: readonly string[], count: number): string[][] {
 
 /** Returns the runs of letters and digits in lower case, each cut to the length of a name. */
 export function wordsOf(file: string): string[] {
-  return (decodeText(readFileSync(file)).toLowerCase().match(wordPattern) ?? []).map((word) => cut(word, limits.nameBytesMax))
+  return (decodeText(readFileSync(file)).normalize().toLowerCase().match(wordPattern) ?? []).map((word) =>
+    cut(word, limits.nameBytesMax)
+  )
 }
 
 /** Returns the set element for a file: its relative path with slashes, cut to fit. */
