@@ -67,8 +67,17 @@ async function firstOf(source: AsyncIterator<Buffer>): Promise<Buffer> {
 
 async function* decompress(chunks: AsyncIterable<Buffer>, form: 'gzip' | 'zstd'): AsyncGenerator<Buffer> {
   const stream = form === 'gzip' ? createGunzip() : createZstdDecompress({ rejectGarbageAfterEnd: true })
+  let bytes = 0
+  async function* measured(): AsyncGenerator<Buffer> {
+    for await (const chunk of chunks) {
+      bytes += chunk.length
+      yield chunk
+    }
+  }
   try {
-    yield* pipeline(chunks, stream, () => {}) as AsyncIterable<Buffer>
+    yield* pipeline(measured(), stream, () => {}) as AsyncIterable<Buffer>
+    // Gunzip ends without an error at a zero byte.
+    if (stream.bytesWritten < bytes) throw new Error('other data follows')
   } catch (error) {
     const advice = 'If plain and compressed files were joined, join them with `zcat -f`.'
     throw new Failure(`this cannot be unpacked to its end: ${messageOf(error)}. ${advice}`, exits.usage)

@@ -372,6 +372,8 @@ test('refuses compressed data when it is damaged, cut, or joined with plain text
       )
     for (const bytes of [packed.subarray(0, 5), packed.subarray(0, -3), Buffer.concat([packed, Buffer.from(text)])])
       t.match(await refusal(bytes, 'a'), /cannot be unpacked to its end/)
+    for (const size of [packed.length, 65_536])
+      t.match(await refusal(Buffer.concat([packed, Buffer.alloc(512), packed]), 'a', 'auto', size), /cannot be unpacked/)
     t.match(await refusal(Buffer.concat([Buffer.from(text), packed]), 'a'), /not text/)
   }
   const torn = gzipSync(text)
