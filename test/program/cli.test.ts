@@ -422,7 +422,7 @@ test('count resumes after a kill, rotation and truncation, and two runs count ea
   writeFileSync(file, log(0, 10), { flag: 'a' })
   renameSync(file, `${file}.1`)
   writeFileSync(file, log(0, 7))
-  const fourth = new Program(t, program, ...args)
+  const fourth = new Program(t, program, ...args, '--inexact')
   await holds(t, 'counting', '/counters/n', 30022)
   writeFileSync(file, log(0, 3))
   await holds(t, 'counting', '/counters/n', 30025)

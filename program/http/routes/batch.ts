@@ -9,7 +9,7 @@ import type { Json } from '../../../lib/base/json.js'
 import { readOwn } from '../../../lib/host/core/inspect.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { together } from '../../../lib/host/store/dry-run.js'
-import { transactionsOf } from '../../../lib/protocol/persistence/transactions.js'
+import { commitTogether } from '../../../lib/host/store/commit-together.js'
 import { batchNamesMax } from '../../common/limits.js'
 import { checkName, checkWriter, fields, Refusal, wrongField, type Request, type Route } from '../answer.js'
 import { bodyFieldsOf } from '../api/table.js'
@@ -51,9 +51,8 @@ async function answer(store: Store, request: Request): Promise<{ json: unknown }
     // It never expires, or the whole input would be counted again.
     if (position !== null) register?.write(position.after, { expire: 'never' })
   })
-  const transactions = transactionsOf(store.replica)
-  for (const text of counts.keys()) transactions?.commitCells({ kind: 'counter', text })
-  if (position !== null) transactions?.commitCells({ kind: 'register', text: position.name })
+  const counters = [...counts.keys()].map((text) => ({ kind: 'counter', text }))
+  commitTogether(store, position === null ? counters : [...counters, { kind: 'register', text: position.name }])
   return { json: { taken: true, coherent: store.coherent } }
 }
 
