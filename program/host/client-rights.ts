@@ -3,12 +3,12 @@
  */
 import { clientHost } from '../../lib/client/server/server.js'
 import type { Authorize } from '../../lib/host/core/authorize.js'
-import type { ClientRight } from '../../lib/client/server/client-writes.js'
+import type { FurtherRight } from '../../lib/protocol/sync/access.js'
 import { exits, Failure } from '../common/exit-codes.js'
 import { suggestion } from '../common/flags.js'
 import type { HostFlags } from './run.js'
 
-const known: readonly string[] = ['sets', 'expire', 'delete'] satisfies ClientRight[]
+const known: readonly string[] = ['sets', 'expire', 'delete'] satisfies FurtherRight[]
 
 /**
  * Returns undefined without the flag. Hosts and pages with a store keep their default rights.
