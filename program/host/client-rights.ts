@@ -3,6 +3,7 @@
  */
 import { clientHost } from '../../lib/client/server/server.js'
 import type { Authorize } from '../../lib/host/core/authorize.js'
+import { withoutGuard } from '../../lib/node/protected-mode.js'
 import type { FurtherRight } from '../../lib/protocol/sync/access.js'
 import { exits, Failure } from '../common/exit-codes.js'
 import { suggestion } from '../common/flags.js'
@@ -25,7 +26,9 @@ export function authorizeOf(flags: HostFlags): Authorize | undefined {
   const why = whyNoClientWrites(flags)
   if (why !== null) throw new Failure(`--client-right means nothing ${why}.`, exits.usage)
   const rights = Object.fromEntries(given.map((right) => [right, true]))
-  return ({ host }) => (host === clientHost ? rights : true)
+  const authorize: Authorize = ({ host }) => (host === clientHost ? rights : true)
+  if (flags.allowAnyone !== true) withoutGuard.add(authorize)
+  return authorize
 }
 
 function whyNoClientWrites({ identityFile, keyFile, httpClients, httpWrite, listen = [] }: HostFlags): string | null {
