@@ -5,21 +5,21 @@
 import { eventKind } from '../../protocol/kinds/event.js'
 import type { Row, Run } from './row.js'
 
-/** Follows differ during a roll-out. */
-const unfollowedMs = 7 * 86_400_000
+/** Servers of older versions see a block only when they load the room again. */
+const blockedMs = 7 * 86_400_000
 
 /** Memory has only the newest events. A server that has not read the others within this time is stale. */
 const eventsMs = 10_000
 
-/** `isWanted` says whether the room's next load follows an author. Its runs are then copied without a deadline. */
+/** The runs of an unfollowed author are copied without a deadline, unless it is blocked: this server's list may be out of date. */
 export function carriedRuns(
   rows: readonly Row[],
   unfollowed: ReadonlySet<string>,
-  isWanted: (author: string) => boolean,
+  isBlocked: (author: string) => boolean,
   now: number
 ): Run[] {
   const untilOf = ({ at, isCompaction }: Row, { author, kind, carriedUntil }: Run): number | undefined => {
-    if (unfollowed.has(author)) return isWanted(author) ? undefined : carriedUntil ?? now + unfollowedMs
+    if (unfollowed.has(author)) return isBlocked(author) ? carriedUntil ?? now + blockedMs : undefined
     if (kind !== eventKind) return 0
     return Math.min(at + eventsMs, isCompaction === true ? carriedUntil ?? 0 : Infinity)
   }

@@ -4,18 +4,23 @@
  *     f identity
  *         true or false: whether the last call has followed the identity.
  *
- * A call needs an entry only while the option `follow` says otherwise. So an application that stores
- * its own list takes each call over at its next start, and can then change that list as it likes.
+ * An entry stays until the opposite call. A start with a list that has the identity also ends a follow,
+ * so an application that stores its own list can then change that list as it likes. No list ends a block.
  */
 import { GossipError } from '../../base/errors.js'
 import type { JournalWriter } from '../persistence/writer.js'
 import { Follows } from './follows.js'
 import type { Identity } from './identity.js'
 
+/** What the option `follow` says of an identity. The data of a `missing` one is hidden, and not deleted. */
+export type Standing = 'followed' | 'missing' | 'blocked'
+
 export class FollowCalls {
   /** What the option `follow` says. */
   readonly #option: Follows
-  /** The calls that need an entry. */
+  /** The identities that the option blocks. Whoever else it lacks is only missing. */
+  readonly #blockedByOption = new Set<Identity>()
+  /** The calls that have an entry. */
   readonly #kept = new Map<Identity, boolean>()
   /** Those of `#kept` that were only read from a journal, or are in a log of servers. The next journal replaces them. */
   readonly #restored = new Set<Identity>()
@@ -32,22 +37,35 @@ export class FollowCalls {
     return this.#kept.size
   }
 
-  /** Whether the option `follow` alone follows an identity. */
-  isInOption(identity: Identity): boolean {
-    return this.#option.has(identity)
+  /** The last call for each identity: whether it was a follow. */
+  get all(): ReadonlyMap<Identity, boolean> {
+    return this.#kept
+  }
+
+  /** Whether a call or the option has blocked an identity, so that its cells may be dropped. */
+  isBlocked(identity: Identity): boolean {
+    return !(this.#kept.get(identity) ?? !this.#blockedByOption.has(identity))
   }
 
   note(identity: Identity, isFollowed: boolean): void {
-    if (this.#option.has(identity) === isFollowed) this.#kept.delete(identity)
-    else this.#kept.set(identity, isFollowed)
+    this.#kept.set(identity, isFollowed)
     this.#restored.delete(identity)
     this.#unstored.add(identity)
   }
 
+  /** Notes a call that another server has stored. */
+  noteStored(identity: Identity, isFollowed: boolean): void {
+    this.#kept.set(identity, isFollowed)
+    this.#restored.add(identity)
+  }
+
   /** Notes a change of the option itself, which replaces any call. */
-  noteOption(identity: Identity, isFollowed: boolean): void {
-    this.#option.set(identity, isFollowed)
-    if (this.#kept.has(identity)) this.note(identity, isFollowed)
+  noteOption(identity: Identity, standing: Standing): void {
+    this.#option.set(identity, standing === 'followed')
+    if (standing === 'blocked') this.#blockedByOption.add(identity)
+    else this.#blockedByOption.delete(identity)
+    this.#restored.delete(identity)
+    if (this.#kept.delete(identity)) this.#unstored.add(identity)
   }
 
   /**
@@ -74,11 +92,8 @@ export class FollowCalls {
     for (const [identity, isFollowed] of calls) {
       follows.set(identity, isFollowed)
       // Tools open any journal with 'all', and a graph's option is empty, so only a list takes a call over.
-      if (!this.#option.isAll && !hasGraph && this.#option.has(identity) === isFollowed) this.#unstored.add(identity)
-      else {
-        this.#kept.set(identity, isFollowed)
-        this.#restored.add(identity)
-      }
+      if (isFollowed && !this.#option.isAll && !hasGraph && this.#option.has(identity)) this.#unstored.add(identity)
+      else this.noteStored(identity, isFollowed)
     }
   }
 

@@ -1,23 +1,56 @@
 /**
  * Adds its seal to each line of an export, as the field `z`, and verifies the lines of an import.
+ *
+ * The calls of `follow` and `block` stand in the header, as the field `calls`: `[[[identity, isFollowed]…], signature]`.
+ * A block deletes data, so an import applies only the calls that its own identity has signed.
  */
 import type { Change } from '../log/change.js'
 import type { Replica } from '../replica/replica.js'
-import type { Cryptography } from './cryptography.js'
+import { isSignature } from './cryptography.js'
+import type { Identity } from './identity.js'
 import { sentBodyOf, type Seals } from './seals.js'
+import type { SigningOptions } from './signing.js'
 import type { Row, Verdict, Verifier } from './verification.js'
+
+/** Further calls get further headers, so that no line is too long for an import. */
+const headerCallsMax = 1_000
+
+type Call = [identity: Identity, isFollowed: boolean]
 
 export class SignedExport {
   constructor(
     private readonly replica: Replica,
-    private readonly cryptography: Cryptography,
+    private readonly options: SigningOptions,
     private readonly seals: Seals,
     private readonly verifier: Verifier
   ) {}
 
+  /** Resolves with the field `calls` for each header. Without calls, an export has one header without that field. */
+  signCalls(): Promise<unknown[]> {
+    const { calls, cryptography, hasGraph } = this.options
+    const all = hasGraph === true ? [] : [...calls.all]
+    return Promise.all(Array.from({ length: Math.ceil(all.length / headerCallsMax) }, (_, i) => {
+      const some = all.slice(i * headerCallsMax, (i + 1) * headerCallsMax)
+      return new Promise((resolve) => cryptography.sign(this.#textOf(some), (signature) => resolve([some, signature])))
+    }))
+  }
+
+  /** Applies the field `calls` of a header. This store's own calls are newer, and so they win. */
+  async takeCalls(field: unknown): Promise<void> {
+    const { identity, calls, cryptography, hasGraph } = this.options
+    const [some, signature] = Array.isArray(field) ? field as unknown[] : []
+    if (hasGraph === true || !isSignature(signature)) return
+    if (!await new Promise((resolve) => cryptography.verify(identity, this.#textOf(some), signature, resolve))) return
+    for (const [other, isFollowed] of some as Call[]) if (!calls.all.has(other)) this.options.takeCall(other, isFollowed, false)
+  }
+
+  #textOf(calls: unknown): string {
+    return JSON.stringify(['pull-gossip calls 1', this.replica.net, calls])
+  }
+
   /** Calls back with the lines of these changes, once their seals are signed. */
   write(changes: readonly Change[], done: (text: string) => void): void {
-    const { replica, cryptography, seals } = this
+    const { replica, options: { cryptography }, seals } = this
     // A seal is signed once, after all its changes have joined it.
     for (const change of changes) seals.of(change)
     const lines = changes.map((change) => {
