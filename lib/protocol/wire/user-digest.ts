@@ -1,0 +1,11 @@
+/**
+ * Names a logged-in user to that user's page, so that the page sends no write under another login.
+ */
+import { encoder } from '../../base/json.js'
+import { sha256 } from '../../base/sha256.js'
+import { subprotocol } from './client-messages.js'
+
+/** Pages store the result, so it must never change. It is a hash, because an application may use a secret as the user. */
+export function digestOfUser(user: string): string {
+  return sha256(encoder.encode(`${subprotocol} ${user}`)).slice(0, 16)
+}
