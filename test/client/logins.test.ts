@@ -86,7 +86,7 @@ test("holds a user's writes in keep, and reports them once, until that user is b
     await next.hide('gone')
   }
   t.deepEqual(seen, [[0, 0, 1], [0, 0, 0], [1, 0, 0], [1, 0, 0]])
-  t.deepEqual([made.sort(), page.options.storage?.records.size], [madeBy('ann'), 0])
+  t.deepEqual([made.sort(), page.options.storage?.size], [madeBy('ann'), 0])
 })
 
 test('sends the writes that keep has held when their user logs in again on the same page', async (t) => {
@@ -173,9 +173,52 @@ for (const users of [['ann'], [undefined, 'ann'], ['bob', 'ann'], [undefined, 'b
       refusals += next.told('refused').length
       await next.hide('gone')
     }
-    t.deepEqual([made, refusals, page.options.storage?.records.size], isSent ? [['ann during', 'ann after'], 0, 0] : [[], 2, 0])
+    t.deepEqual([made, refusals, page.options.storage?.size], isSent ? [['ann during', 'ann after'], 0, 0] : [[], 2, 0])
   })
 }
+
+/** Ann has been connected, and a later page writes before it connects. */
+async function writeAfterReload(isOffline: boolean, user: string | undefined, { world, page }: Scene): Promise<Page> {
+  await page.hide('gone')
+  const route = () => (isOffline ? undefined : world.servers[0])
+  const next = world.page({ storage: page.options.storage as Storage, route, ...user !== undefined && { user } })
+  next.client.counter('order').increment()
+  await world.run(11_000)
+  isOffline = false
+  return next
+}
+
+for (const [user, expected] of [['ann', [['ann order'], []]], ['bob', [[], ['refused order ERR_RIGHT']]]] as const) {
+  for (const isReloaded of [false, true]) {
+    const where = isReloaded ? 'in the next page' : 'in that page'
+    test(`sends a write after an offline reload only as the last user when ${user} logs in ${where}`, async (t) => {
+      const scene = await loginOf('ann', true)
+      const { world, made } = scene
+      let page = await writeAfterReload(true, 'ann', scene)
+      if (isReloaded) {
+        await page.hide('gone')
+        page = world.page({ ...page.options, user })
+        page.watch(page.client.counter('order'))
+      } else page.options.user = user
+      await world.run(30_000)
+      t.deepEqual([made, page.told('refused')], expected)
+    })
+  }
+}
+
+test("gives a new page's first write to the user whom its first dial finds", async (t) => {
+  const scene = await loginOf('ann', true)
+  await writeAfterReload(false, 'bob', scene)
+  t.deepEqual(scene.made, ['bob order'])
+})
+
+test('gives a write after an offline reload to the next user when a guest was connected last', async (t) => {
+  const scene = await loginOf('ann', true)
+  await logIn(scene, undefined)
+  await writeAfterReload(true, 'bob', scene)
+  await scene.world.run(30_000)
+  t.deepEqual(scene.made, ['bob order'])
+})
 
 test("does not send a user's write under the next login when the dial of the reconnect() before it is cut short", async (t) => {
   const scene = await loginOf('ann')

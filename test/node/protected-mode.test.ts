@@ -49,6 +49,14 @@ test('listens beyond the loopback only with one of the guards that its error nam
   t.throws(() => nodeOf(t, 'late', { transports: { tcp: unbound(tcp()) } }).listen('tcp://0.0.0.0'), /ERR_OPTION/)
 })
 
+test('needs a guard at the loopback when origins names a public site', (t) => {
+  const withOrigins = (origins: string): Partial<NodeOptions> => ({ transports: { ws: ws({ origins }) } })
+  t.match(refusalAt('ws://127.0.0.1:0', withOrigins('https://example.org')), /ERR_OPTION.*example\.org/)
+  t.equal(refusalAt('ws://127.0.0.1:0', { ...withOrigins('https://example.org'), key }), '')
+  t.equal(refusalAt('ws://127.0.0.1:0', withOrigins('http://localhost:5173')), '')
+  t.end()
+})
+
 test("goes by the address of the user's server, and closes one that begins to listen for everybody", (t) => {
   const listen = 'ws://127.0.0.1/gossip'
   t.match(refusalAt(listen, { transports: { ws: ws({ server: serverAt('0.0.0.0') }) } }), /ERR_OPTION.*0\.0\.0\.0:8080/)

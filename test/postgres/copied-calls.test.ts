@@ -1,10 +1,13 @@
 /**
  * Tests that copies into and out of PostgreSQL keep the calls of `follow` and `block`.
  */
+import { readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import test from 'tape'
 import { copyFromPostgres, copyToPostgres, roomsInPostgres, type PostgresStorage } from '../../lib/entries/postgres.js'
 import { createRooms } from '../../lib/entries/rooms.js'
 import { followGraph, signed, type Signed, type SignedOptions } from '../../lib/entries/signed.js'
+import { graphMark } from '../../lib/protocol/signed/seal-journal.js'
 import { link } from '../../index.js'
 import { person } from '../signed/hosts.js'
 import { scratchFolder } from '../support/scratch.js'
@@ -47,20 +50,26 @@ test('keeps a follow and a block when a room is copied into PostgreSQL, and out 
   t.deepEqual(await takenBy(back), [true, false])
 })
 
-test('refuses a list for the copy of a room that has had a follow graph after a follow', slow, async (t) => {
-  const [folder, back, storage] = [scratchFolder(), scratchFolder(), roomsInPostgres(pglite, { schema: 'copied_graph' })]
-  const start = async (journal: string, follow: SignedOptions['follow']): Promise<void> => {
-    const me = await signed({ keys: person('pub').keys, device: 'one', follow })
-    const pub = await createRooms({ host: 'pub', journal, options: () => ({ signed: me }) })
-    try {
-      await pub.open('r')
-    } finally {
-      await pub.close()
+test(
+  'marks the copy of a room that has had a follow graph after a follow, so that older versions open it with no list',
+  slow,
+  async (t) => {
+    const [folder, back, storage] = [scratchFolder(), scratchFolder(), roomsInPostgres(pglite, { schema: 'copied_graph' })]
+    const start = async (journal: string, follow: SignedOptions['follow']): Promise<void> => {
+      const me = await signed({ keys: person('pub').keys, device: 'one', follow })
+      const pub = await createRooms({ host: 'pub', journal, options: () => ({ signed: me }) })
+      try {
+        await pub.open('r')
+      } finally {
+        await pub.close()
+      }
     }
+    await takenBy(folder, (me) => me.follow(ann.id))
+    await start(folder, followGraph())
+    await copyToPostgres(folder, storage)
+    await copyFromPostgres(storage, back)
+    const texts = readdirSync(back, { recursive: true, withFileTypes: true }).filter((one) => one.isFile())
+      .map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'latin1'))
+    t.true(texts.some((text) => text.includes(graphMark)))
   }
-  await takenBy(folder, (me) => me.follow(ann.id))
-  await start(folder, followGraph())
-  await copyToPostgres(folder, storage)
-  await copyFromPostgres(storage, back)
-  t.match(await start(back, []).then(() => 'started', String), /has a follow graph/)
-})
+)

@@ -6,6 +6,7 @@ import { writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
+import { WebSocket } from 'ws'
 import { createNode } from '../../lib/entries/node.js'
 import { createKeys } from '../../lib/entries/signed.js'
 import { table } from '../../program/http/api/table.js'
@@ -98,11 +99,19 @@ test('shows no name and no value to other machines when it has a key, but no tok
   t.match(await raw(port, 'GET /names?search=é HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n'), /^HTTP\/1.1 200/)
 })
 
-test('shows values to other machines when they have the token, or when a proxy publishes the loopback', async (t) => {
+test('shows values to other machines only when they have the token, also if a proxy publishes the loopback', async (t) => {
   const keyed = ['--key-file', fileOf(key)]
   const [port, local] = await Promise.all([exposed(t, 'a', ...keyed, '--http-token', 'word'), served(t, 'b', ...keyed)])
   t.equal((await ask(port, '/names', { headers: { ...afar.headers, authorization: 'Bearer word' } })).status, 200)
-  t.equal((await ask(local.port, '/names', afar)).status, 200)
+  t.equal((await ask(local.port, '/names', afar)).status, 403)
+})
+
+test('takes no WebSocket through a proxy when its only rights are those of --client-right', async (t) => {
+  const host = await hosted(t, 'a', '--listen', 'ws://127.0.0.1:0', '--client-right', 'sets')
+  const socket = new WebSocket((await host.says(/listens at (\S+)/))[1] ?? '', afar)
+  const [first] = await Promise.race([once(socket, 'close').then(([, why]) => [why]), once(socket, 'message')])
+  socket.terminate()
+  t.match(String(first), /without a guard/)
 })
 
 test('shows no secret of an address in its log, its routes and its commands', async (t) => {

@@ -68,7 +68,7 @@ test('reads and writes values as JSON with their coherence, under any valid name
 })
 
 test('refuses other origins, unknown host names and missing tokens', async (t) => {
-  const { port } = await served(t, 'α', '--http-write', '--http-name', 'gossip.lan')
+  const { port } = await served(t, 'α', '--http-write', '--allow-anyone', '--http-name', 'gossip.lan')
   const status = async (headers: Record<string, string>, path = '/stats'): Promise<number> =>
     (await ask(port, path, { headers })).status
   for (const host of [`localhost:${port}`, `127.0.0.1:${port}`, '[::1]:80', '10.1.2.3', 'gossip.lan', 'GOSSIP.lan:80'])

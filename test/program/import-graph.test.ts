@@ -9,7 +9,7 @@ import { createKeys, followGraph, signed, type SignedOptions } from '../../lib/e
 import { exportOf, placeOf } from '../journal/renew/folders.js'
 import { run } from '../support/built.js'
 
-test('still refuses a list of follows when the journal had a follow graph before an import', async (t) => {
+test('keeps the blocks of a follow graph at an import, and its strays at a start with a list', async (t) => {
   const [at, net] = [placeOf(), 'club']
   const [keys, stranger, blocked] = [await createKeys(), await createKeys(), await createKeys()]
   writeFileSync(at('secret'), JSON.stringify(keys), { mode: 0o600 })
@@ -33,8 +33,7 @@ test('still refuses a list of follows when the journal had a follow graph before
     })
     t.deepEqual([code, err, out.includes('1 new')], [0, '', author === stranger], out)
   }
-  const refusal = await open([]).then((store) => store.close(), String)
-  t.match(String(refusal), /ERR_JOURNAL.*follow graph/)
+  await (await open([])).close()
   const { out } = await run(['journal', 'check', at('data')])
   t.match(out, /register/, "the stranger's post is kept")
 })

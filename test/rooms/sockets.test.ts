@@ -45,6 +45,12 @@ test('replicates a room that is closed at both ends when replicate carries it ov
   t.equal((await bob.open('lunch')).counter('soup').value, 3)
 })
 
+test('refuses a room when options returns nothing for it', async (t) => {
+  const rooms = await roomsAt(t, 'pub', { options: (name) => (name === 'known' ? {} : undefined) })
+  await rooms.open('known')
+  t.match(await rooms.open('other').then(() => 'opened', String), /ERR_OPTION.*return \{\}/)
+})
+
 test('delivers a write when the rooms close in the same turn', async (t) => {
   const [ann, pub] = [await roomsAt(t, 'ann'), await roomsAt(t, 'pub')]
   replicate(ann, await socketTo(t, (socket) => replicate(pub, socket, { allow: true })), { want: true })

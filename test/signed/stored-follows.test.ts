@@ -9,9 +9,10 @@ import { openJournal } from '../../lib/entries/journal.js'
 import { signed, type Signed, type SignedOptions } from '../../lib/entries/signed.js'
 import { Machine as ImagedMachine } from '../journal/image/machine.js'
 import { Clock } from '../support/clock.js'
+import { chunksOf } from '../support/exports.js'
 import { scratchFolder } from '../support/scratch.js'
 import { World } from './graph/world.js'
-import { ann, bob, carl, eve, hostOf, link, Machine, meet, net, type HostOptions, type Person } from './hosts.js'
+import { ann, bob, carl, eve, hostOf, link, Machine, meet, net, type Host, type HostOptions, type Person } from './hosts.js'
 
 /** Ann's machine, beside a pub at which Bob has counted 1, Carl 10 and Eve 100. */
 class Scene {
@@ -66,12 +67,77 @@ for (const follow of [undefined, [bob, carl, eve]]) {
   })
 }
 
-test('forgets a call once a start has a list that says the same', (t) => {
+test('forgets a follow, but no block, once a start has a list that agrees', (t) => {
   const scene = new Scene({ follow: [eve] })
   scene.me.follow(bob.id)
   scene.me.block(eve.id)
-  t.deepEqual([scene.sync(), scene.restart([bob]), scene.restart([eve]), scene.sync()], [1, 1, 0, 100])
+  t.deepEqual([scene.sync(), scene.restart([bob]), scene.restart([eve]), scene.sync()], [1, 1, 0, 0])
   t.end()
+})
+
+test('keeps a follow when the list of its start had that identity too', (t) => {
+  const scene = new Scene({ follow: [bob] })
+  scene.me.follow(bob.id)
+  t.deepEqual([scene.sync(), scene.restart([])], [1, 1])
+  t.end()
+})
+
+test('hides, and neither deletes nor serves, those who are missing from the list of a start', (t) => {
+  const scene = new Scene({ follow: [bob, carl] })
+  t.deepEqual([scene.sync(), scene.restart([bob])], [11, 1])
+  const reader = hostOf(scene.clock, eve)
+  meet(scene.clock, scene.machine.host, reader)
+  t.deepEqual([reader.counter('n').value, scene.restart([bob, carl])], [1, 11])
+  t.end()
+})
+
+for (const call of ['prune', 'block'] as const) {
+  test(`deletes the data of one who is missing from the list at ${call}`, (t) => {
+    const scene = new Scene({ follow: [bob, carl] })
+    scene.sync()
+    scene.restart([bob])
+    if (call === 'prune') t.deepEqual([scene.me.prune(), scene.me.prune()], [[carl.id], []])
+    else scene.me.block(carl.id)
+    t.deepEqual([scene.restart([bob, carl]), scene.sync()], [1, call === 'prune' ? 11 : 1])
+    t.end()
+  })
+}
+
+test('keeps its calls in an export, and applies only those that it has signed itself and not reversed', async (t) => {
+  const clock = new Clock()
+  const first = hostOf(clock, ann, { follow: [eve] })
+  first.me.follow(bob.id)
+  first.me.block(eve.id)
+  const text = (await chunksOf(first)).join('')
+  const countAfter = async (host: Host, given: string): Promise<number> => {
+    await host.importFrom(given)
+    for (const [i, one] of [bob, eve].entries()) {
+      const writer = hostOf(clock, one)
+      writer.counter('n').increment(10 ** i)
+      meet(clock, host, writer)
+    }
+    return host.counter('n').value
+  }
+  const restored = (person = ann): Host => hostOf(clock, person, { follow: [eve] })
+  const reversed = restored()
+  reversed.me.follow(eve.id)
+  t.equal(await countAfter(restored(), text), 1)
+  t.equal(await countAfter(restored(), text.replace(bob.id, carl.id)), 10, 'altered')
+  t.equal(await countAfter(restored(carl), text), 10, "another person's")
+  t.equal(await countAfter(reversed, text), 11, 'reversed')
+})
+
+test('keeps all calls in an export when they need a second header', async (t) => {
+  const clock = new Clock()
+  const identityOf = (i: number): Person['id'] => `@${String(i).padStart(42, '0')}A=.ed25519`
+  for (const count of [1_000, 1_001]) {
+    const [first, second] = [hostOf(clock, ann), hostOf(clock, ann)]
+    first.counter('n').increment()
+    for (let i = 0; i < count; i += 1) first.me.block(identityOf(i))
+    await second.importFrom(await chunksOf(first))
+    const text = (await chunksOf(second)).join('')
+    t.deepEqual([text.match(/,false\]/g)?.length, text.match(/"pullGossip"/g)?.length], [count, count - 999])
+  }
 })
 
 test("keeps a follow when a tool opens the journal with 'all' in between", (t) => {

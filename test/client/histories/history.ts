@@ -195,14 +195,14 @@ class History {
     const { stage, stage: { world, fleet } } = this
     this.#isOver = true
     // What tabs have stored for a cached page stays for a day if that page is gone.
-    if (this.#devices.some(({ storage }) => storage?.records.size)) {
+    if (this.#devices.some(({ storage }) => storage?.size)) {
       stage.skipDay()
       await world.run(35_000)
     }
     for (const tab of this.#tabs) tab.close()
     await world.run(5_000)
     for (const { name, storage } of this.#devices) {
-      if (storage?.records.size) stage.fail('leak', `${name} keeps ${[...storage.records.values()].join()}`)
+      if (storage?.size) stage.fail('leak', `${name} keeps ${[...storage.records.values()].join()}`)
     }
     for (const hub of fleet.hubs) void hub.close().then((timers) => timers > 0 && stage.fail('leak', `${hub.host} has timers`))
     await world.run(70_000)

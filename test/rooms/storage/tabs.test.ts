@@ -6,7 +6,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import test, { type Test } from 'tape'
 import { RoomHold, type Opened } from '../../../lib/adapters/react-room.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import type { Rooms } from '../../../lib/entries/rooms.js'
+import { createRooms as createPub, type Rooms } from '../../../lib/entries/rooms.js'
 import { createRooms, takeover } from '../../../lib/rooms/page/index.js'
 import { takeRooms } from '../../../lib/rooms/page/start-takeover.js'
 import { followGraph, signed } from '../../../lib/entries/signed.js'
@@ -14,6 +14,7 @@ import { beginPage, defineGlobals, PageStorage } from '../../journal/page-storag
 import { rejected } from '../../journal/places.js'
 import { ann, bob, carl, net, type Person } from '../../signed/hosts.js'
 import { eventually } from '../../support/deadline.js'
+import { scratchFolder } from '../../support/scratch.js'
 import { codeOf, thrown } from '../../support/thrown.js'
 
 /** Returns the storage, and a function that presses a key in the tab. */
@@ -176,4 +177,28 @@ test("opens a signed room empty with new keys only after the site's data was cle
   }
   await visit(ann, () => storage.clear())
   t.deepEqual([await visit(bob), await rejected(visit(carl)), await visit(bob)], [1, 'ERR_JOURNAL', 2])
+})
+
+test("sends a user's offline write under no other id, and sends it when that user is back", async (t) => {
+  pageOf(t)
+  const pub = await createPub({ host: 'pub', journal: scratchFolder() })
+  t.teardown(() => pub.close())
+  const soup = (await pub.open('lunch')).counter('soup')
+  const visit = async (id: string, count: number): Promise<unknown> => {
+    const rooms = await start(false)
+    await add(rooms, count)
+    let code: unknown
+    const near = rooms.createStream({ want: true, onEnd: (error) => code = error?.code })
+    const far = pub.createStream({ allow: true, id, onEnd() {} })
+    near.sink(far.source)
+    far.sink(near.source)
+    await eventually(() => code !== undefined || (near.isSynced && near.pending().length === 0))
+    const seen = [code, soup.value]
+    await rooms.close()
+    return seen
+  }
+  t.deepEqual(
+    [await visit('ann', 1), await visit('bob', 10), await visit('ann', 0)],
+    [[undefined, 1], ['ERR_JOURNAL', 1], [undefined, 11]]
+  )
 })

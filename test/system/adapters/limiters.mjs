@@ -22,7 +22,7 @@ const apps = {
   async express(store) {
     const app = express()
     // Two limiters see each request, which express-rate-limit must not take for a double count.
-    app.use(rateLimit({ windowMs: 2 * windowMs, limit: 100, store: rateLimitStore(store) }))
+    app.use(rateLimit({ windowMs: 2 * windowMs, limit: 100, store: rateLimitStore(store, { prefix: 'all:' }) }))
     app.use(rateLimit({ windowMs, limit: 3, skipFailedRequests: true, store: rateLimitStore(store) }))
     app.get('/', (_, response) => response.end())
     const server = app.listen(0, '127.0.0.1').unref()

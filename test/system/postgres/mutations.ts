@@ -120,7 +120,7 @@ export const mutations: Record<string, [Patch, foundBy: keyof typeof stories]> =
   'a compaction deletes unread rows': [inSql(' and number <= anchor', ''), 'keeps a row that arrives within a compaction'],
   'a compaction omits unfollowed identities': [
     carryNothing,
-    'keeps the lines of an unfollowed identity for a week of compactions'
+    'keeps the lines of an identity that is missing from the list through all compactions'
   ],
   'a compaction trusts memory': [
     replace('what a compaction reads first', () => async () => []),

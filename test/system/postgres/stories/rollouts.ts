@@ -23,13 +23,39 @@ async function openFollowing(fleet: Fleet, follow: (typeof ann)[]) {
 }
 
 export const rollouts = {
-  async 'keeps the lines of an unfollowed identity for a week of compactions'(fleet) {
+  async 'keeps the lines of an identity that is missing from the list through all compactions'(fleet) {
     await storeAnnsWrite(fleet)
-    const { store } = await openFollowing(fleet, [])
-    for (const [days, expected] of [[0, 'x'], [6.9, 'x'], [0.2, '']] as const) {
+    const { store, follows } = await openFollowing(fleet, [])
+    assert.throws(() => follows.prune(), /ERR_OPTION.*block/)
+    for (const days of [0, 8]) {
       fleet.jumpedMs += days * 24 * hour
       await store.compact()
-      assert.equal(await fleet.newcomer(await fleet.server(), 'signed'), expected)
+      assert.equal(await fleet.newcomer(await fleet.server(), 'signed'), 'x')
+    }
+  },
+
+  async 'keeps the lines of a blocked identity for a week of compactions'(fleet) {
+    await storeAnnsWrite(fleet)
+    for (const [days, size] of [[6.9, 1], [7.1, 0]] as const) {
+      const { store, follows } = await openFollowing(fleet, [ann])
+      follows.block(ann)
+      await store.settled({ disk: true })
+      await store.compact()
+      fleet.jumpedMs += days * 24 * hour
+      await store.compact()
+      follows.follow(ann)
+      await store.settled({ disk: true })
+      assert.equal((await openFollowing(fleet, [ann])).store.set('s').size, size)
+    }
+  },
+
+  async 'applies the block and the follow of another server in a loaded room'(fleet) {
+    await storeAnnsWrite(fleet)
+    const [first, second] = [await openFollowing(fleet, [ann]), await openFollowing(fleet, [ann])]
+    for (const [call, size] of [['block', 0], ['follow', 1]] as const) {
+      first.follows[call](ann)
+      await first.store.settled({ disk: true })
+      await fleet.soon(() => second.store.set('s').size === size)
     }
   },
 
