@@ -41,7 +41,7 @@ const node = createNode({
   journal,
   listen: `ws://${address}/gossip`,
   transports: { ws: ws({ server }) },
-  authorize: () => ({ write: mayWrite, delete: isSong })
+  authorize: () => ({ write: mayWrite, delete: isSong, sets: false, expire: false })
 })
 await node.ready()
 console.log(`open http://${address}`)
@@ -65,8 +65,8 @@ function mayWrite(write) {
   const { kind, name, amount, value, action } = write
   if (isSong(write)) return amount === 1 || action === 'delete'
   if (kind === 'counter') return amount === 1 && choices.some((choice) => name === `vote/${choice}`)
-  // Only the writes of clients have `value`. It is undefined when a visitor leaves.
   if (kind !== 'register' || !('value' in write)) return false
+  // The value is undefined when a visitor leaves.
   if (name.startsWith('here/')) return value === undefined || isText(value, nameLengthMax)
   return isMessage(value) && isChatName(name) && isUnchanged(name, value)
 }
