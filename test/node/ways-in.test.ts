@@ -32,6 +32,9 @@ function testTogether(name: string, run: (t: Test) => Promise<void>, options = {
   })
 }
 
+/** The overloads of a store and of a client cannot be called as one. */
+const registerOf = (visitor: Visitor, name: string) => (visitor as Store).register(name)
+
 /** Gives a hub its values. Whoever has `open` has also got all others that it may read. */
 function filled(hub: Store): Store {
   hub.counter('votes').increment(100)
@@ -124,7 +127,7 @@ const stores: Record<string, Way> = {
 
 async function arrive(t: Test, way: Way, rights: Rights): Promise<Visit> {
   const visit = await way(t, () => rights)
-  const open = visit.visitor.register('open')
+  const open = registerOf(visit.visitor, 'open')
   open.subscribe(ignore)
   await eventually(() => open.value === 'text')
   return visit
@@ -139,7 +142,7 @@ function stateOf(hub: Store): string {
 type Act = (visitor: Visitor) => unknown
 const later = (): { expire: number } => ({ expire: Date.now() + 3_600_000 })
 const vote = (amount: number): Act => (visitor) => visitor.counter('votes').increment(amount)
-const write = (name: string, value: string): Act => (visitor) => visitor.register(name).write(value)
+const write = (name: string, value: string): Act => (visitor) => registerOf(visitor, name).write(value)
 const tag = (element: string): Act => (visitor) => visitor.set('tags').add(element)
 const untag: Act = (visitor) => visitor.set('tags').delete('old')
 const expire = (name: string): Act => (visitor) => visitor.counter(name).increment(1, later())
@@ -194,7 +197,7 @@ for (const [name, way] of Object.entries({ ...clients, ...stores })) {
 
   testTogether(`sends ${name} neither what read hides nor the names of servers`, async (t) => {
     const { visitor } = await arrive(t, way, { read: (one) => one.name !== 'secret', write: true })
-    const hidden = ['secret', '_server/key'].map((one) => visitor.register(one))
+    const hidden = ['secret', '_server/key'].map((one) => registerOf(visitor, one))
     for (const one of hidden) one.subscribe(ignore)
     if (name in clients) await visitor.ready()
     t.deepEqual(hidden.map(({ value }) => value), [undefined, undefined])

@@ -163,7 +163,7 @@ test('disconnects the clients without keyless when a review gives their room a k
 
 test('releases a room when its only socket closes during the load', async (t) => {
   let answer = (): void => {}
-  const asked = new Promise<undefined>((resolve) => void (answer = () => resolve(undefined)))
+  const asked = new Promise<object>((resolve) => void (answer = () => resolve({})))
   const site = await Site.open(t, { options: () => asked, limits: { idleMs: 1 } })
   const client = site.client('a')
   await site.until({ clients: 1 })
