@@ -86,7 +86,7 @@ test('puts a room away idleMs after its last use', async (t) => {
 
 test('gives up on options that take longer than optionsMs', async (t) => {
   const world = new World()
-  const options = (name: string) => new Promise<undefined>((resolve) => world.clock.after(Number(name), () => resolve(undefined)))
+  const options = (name: string) => new Promise<object>((resolve) => world.clock.after(Number(name), () => resolve({})))
   const { rooms } = await world.start({ host: 'pub', options, limits: { optionsMs: 100 } })
   t.equal(await world.wait(rejection(rooms.open('99'))), null)
   t.equal(await world.wait(rejection(rooms.open('101'))), 'ERR_TIMEOUT')

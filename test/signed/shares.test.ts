@@ -194,7 +194,7 @@ test('opens a journal whole, and drops deleted values, when it is far over the l
   t.end()
 })
 
-for (const how of ['is blocked', 'is left out at a start'] as const) {
+for (const how of ['is blocked', 'is pruned after a start'] as const) {
   test(`takes a new author at once when the identity that filled authorsMax ${how}`, (t) => {
     const clock = new Clock()
     const [a, machine] = [hostOf(clock, ann), new Machine(clock, bob, { follow: [ann, eve], limits: { authorsMax: 5 } })]
@@ -204,7 +204,7 @@ for (const how of ['is blocked', 'is left out at a start'] as const) {
     t.deepEqual([machine.host.counter('hers').value, machine.host.me.shares().get(eve.id)?.lives], [0, 4])
     machine.options = { ...machine.options, follow: [ann] }
     if (how === 'is blocked') machine.host.me.block(eve.id)
-    else machine.restart()
+    else machine.restart().me.prune()
     clock.run(10)
     meet(clock, a, machine.host)
     t.deepEqual([machine.host.counter('hers').value, [...machine.host.me.shares().keys()]], [1, [ann.id]])
