@@ -16,7 +16,7 @@ const limits = { pingMs: minute, timeoutMs: 5 * minute }
 /** A hub, and an edge with a journal that expects it. They are connected. */
 class Pair {
   readonly clock = new Clock()
-  readonly hub = storeAt(this.clock, 'hub', { limits })
+  readonly hub = storeAt(this.clock, 'hub', { limits, journal: new Shelf(new Chance(2)).open(this.clock) })
   edge!: Store
   lives = 0
   cut = (): void => {}
