@@ -4,8 +4,6 @@
 import type { Mistake } from './mistake.js'
 import { replace } from './spots.js'
 
-const neverReturns = [replace('whether a superseded change may return', () => () => false)]
-
 export const supersededMistakes: readonly Mistake[] = [
   {
     name: 'a box is named before the pub has its winner',
@@ -21,14 +19,14 @@ export const supersededMistakes: readonly Mistake[] = [
       })]
   },
   {
-    name: 'a box is named although its winner can be retracted',
-    story: 'keeps a box that has lost against a stamp which the other members refuse',
-    patches: neverReturns
+    name: 'a box is named although the other members refuse its winner',
+    story: 'shows a new member the value of a register that a write with a refused stamp has beaten',
+    patches: [replace('whether a winner is in the future', () => () => false)]
   },
   {
     name: 'an unconfirmed journal names what it drops',
     story: 'names no box that it has dropped while its journal was unconfirmed',
-    patches: neverReturns
+    patches: [replace('whether a superseded change may return', () => () => false)]
   },
   {
     name: 'boxes of a kind that a member lacks are named',
