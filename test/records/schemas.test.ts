@@ -91,3 +91,23 @@ test('types rows by a schema or a type argument, also in a typed store', async (
   t.throws(() => records(store, 'a/', z.string()).insert(''))
   await store.close()
 })
+
+test('updates an array with its frozen elements when the schema modifies its input', async (t) => {
+  type Stored = { steps: { text: string }[] }
+  const trim = (row: Stored): Stored => {
+    for (const step of row.steps) step.text = step.text.trim()
+    return row
+  }
+  const Plan = z.preprocess(trim, z.object({ steps: z.array(z.object({ text: z.string() })) }))
+  const plans = records(storeAt(new Clock(), 'ann'), 'plan/', Plan)
+  const id = plans.insert({ steps: [{ text: 'pack' }] })
+  plans.update(id, { steps: [...plans.get(id)?.steps ?? [], { text: ' go ' }] })
+  t.deepEqual(plans.get(id)?.steps, [{ text: 'pack' }, { text: 'go' }])
+})
+
+test('removes a key that an update sets to undefined when the schema allows no such value there', async (t) => {
+  const polls = records(storeAt(new Clock(), 'ann'), 'poll/', z.object({ votes: z.record(z.string(), z.number()) }))
+  const id = polls.insert({ votes: { ann: 1, bob: 2 } })
+  polls.update(id, { votes: { ann: 1, bob: undefined as never } })
+  t.deepEqual(polls.get(id)?.votes, { ann: 1 })
+})
