@@ -7,6 +7,7 @@ import { createStore, link, type Store } from '../../index.js'
 import { PackedJournal } from '../../lib/journal/tabs/packed-journal.js'
 import { TabLock } from '../../lib/journal/tabs/tab-lock.js'
 import { until } from '../support/nodes.js'
+import { warningsIn } from '../support/warnings.js'
 import { defineGlobals, PageStorage } from './page-storage.js'
 
 function browserOf(t: Test) {
@@ -20,17 +21,21 @@ function browserOf(t: Test) {
   let page = new EventTarget()
   const addEventListener = (type: string, listener: () => void): void => page.addEventListener(type, listener)
   defineGlobals(t, { document: {}, localStorage, addEventListener })
-  const load = async (): Promise<Store> => {
-    page = new EventTarget()
+  const pages: EventTarget[] = []
+  const open = async (): Promise<PackedJournal> => {
+    pages.push(page = new EventTarget())
     storage.tab += ' next'
     const lock = new TabLock('app')
     await lock.request('steal')
-    const store = createStore({ host: 'page', journal: await PackedJournal.open('app', lock) })
+    return PackedJournal.open('app', lock)
+  }
+  const load = async (): Promise<Store> => {
+    const store = createStore({ host: 'page', journal: await open() })
     store.counter('loads').increment()
     await store.settled({ disk: true })
     return store
   }
-  return { storage, local, load, dispatch: (type: string) => page.dispatchEvent(new Event(type)) }
+  return { storage, local, pages, open, load, dispatch: (type: string) => page.dispatchEvent(new Event(type)) }
 }
 
 test('gives the next page the writes that wait behind a transaction, and counts them once', async (t) => {
@@ -66,4 +71,36 @@ test('ignores what a page has left when that page has come back, and has written
   const next = await load()
   t.deepEqual([next.counter('clicks').value, local.size], [11, 0])
   await next.close()
+})
+
+test("keeps what a later page has left when an earlier one returns from the browser's cache", async (t) => {
+  const { storage, load, dispatch, pages } = browserOf(t)
+  for (const amount of [1, 10]) {
+    const store = await load()
+    storage.isHanging = true
+    store.counter('clicks').increment(amount)
+    dispatch('pagehide')
+    await turn()
+    storage.isHanging = false
+  }
+  pages[0]?.dispatchEvent(new Event('pageshow'))
+  const next = await load()
+  t.equal(next.counter('clicks').value, 11)
+  await next.close()
+})
+
+test("can discard a journal from before the site's data was cleared when its page has left writes", async (t) => {
+  const { storage, load, open, dispatch } = browserOf(t)
+  const first = await load()
+  storage.clear()
+  first.counter('clicks').increment()
+  await first.settled({ disk: true })
+  storage.isHanging = true
+  first.counter('clicks').increment()
+  dispatch('pagehide')
+  await turn()
+  storage.isHanging = false
+  defineGlobals(t, { performance: { timeOrigin: Date.now() + 1, now: performance.now.bind(performance) } })
+  const warnings = warningsIn(t)
+  t.deepEqual([await (await open()).discardIfCleared(), warnings.length], [true, 1])
 })

@@ -17,7 +17,8 @@ type Storage = { getItem(key: string): string | null; setItem(key: string, text:
 
 export class PartingWrites {
   #isLeaving = false
-  #hasSaved = false
+  /** The record that this page has saved. */
+  #saved: string | null = null
   readonly #stops: (() => void)[]
 
   /** `collect` returns null if there is nothing to keep. */
@@ -40,11 +41,11 @@ export class PartingWrites {
   }
 
   #save(): void {
-    // If the new record does not fit, no outdated one may stay. But a record that this page has not saved is another tab's.
-    if (this.#hasSaved) removeParting(this.name)
+    // If the new record does not fit, no outdated one may stay. But a later page may have replaced it with its own.
+    if (this.#saved !== null && withStorage((storage) => storage.getItem(this.name)) === this.#saved) removeParting(this.name)
     const parting = this.#isLeaving ? this.collect() : null
-    this.#hasSaved = parting !== null
-    if (parting !== null) withStorage((storage) => storage.setItem(this.name, JSON.stringify(parting)))
+    const text = this.#saved = parting && JSON.stringify(parting)
+    if (text !== null) withStorage((storage) => storage.setItem(this.name, text))
   }
 }
 
