@@ -101,6 +101,23 @@ for (const [what, listen] of Object.entries(listeners)) {
   })
 }
 
+test("tells listeners of a repeated add with an expiry only when it extends the set's", (t) => {
+  const clock = new Clock()
+  const [a, b] = chain(clock, 'α', 'β')
+  const end = a.now() + 60_000
+  a.set('s').add('x')
+  a.set('s').add('y', { expire: end })
+  clock.run(100)
+  const changes = kept(b)
+  const heard = [end - 2_000, end - 1_000, end, end + 1_000].map((expire) => {
+    a.set('s').add('x', { expire })
+    clock.run(100)
+    return changes.length
+  })
+  t.deepEqual([heard, b.set('s').expire], [[0, 0, 0, 1], end + 1_000])
+  t.end()
+})
+
 test('gives a repeated add to a reader of changes() that has not read the first', (t) => {
   const store = storeAt(new Clock(), 'α')
   for (const element of ['x', 'y', 'x']) store.set('s').add(element)
