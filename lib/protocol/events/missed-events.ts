@@ -10,6 +10,7 @@
  * 2. A suspect has *missed* the event if its first vector lacks it. So has a connected peer that was
  *    too slow to be sent the event. A host that is new misses nothing that others have got.
  * 3. A miss is reported to the calls of `settled` that have begun by its first report, or else to `close`.
+ * 4. If an event is dropped before any peer had it, every host has missed it for the calls that were waiting.
  */
 import { LazyMap } from '../../base/lazy.js'
 import type { Author } from '../log/author.js'
@@ -38,6 +39,8 @@ export class MissedEvents {
   readonly #meantFrom = new LazyMap<string, number>()
   readonly #suspects = new LazyMap<string, Dropped>()
   readonly #misses = new LazyMap<string, Miss>()
+  /** The last event of rule 4. */
+  #unsent: Miss | null = null
   #calls = 0
 
   constructor(private readonly replica: Replica) {}
@@ -53,6 +56,7 @@ export class MissedEvents {
   dropped({ author, seq, expire, arrival }: Change, isUnsent: boolean, stalled: readonly Session[]): void {
     const { absent, newest } = this.replica.sessions
     const event = this.#last = { author, seq, endsAt: momentOf(expire), newest }
+    if (isUnsent) this.#unsent = { event, toldTo: this.#calls }
     if (isUnsent && this.#meantFrom.size === 0) remember(this.#suspects, anyone, event)
     for (const [host, peer] of absent) {
       const lacksIt = peer === null ? arrival >= (this.#meantFrom.get(host) ?? Infinity) : !has(peer, event)
@@ -72,6 +76,8 @@ export class MissedEvents {
   /** Call when a session has its peer's first vector. */
   meet(session: Session, peer: Peer): void {
     if (!session.sends) return
+    // It may have been sent before a restart.
+    if (this.#unsent !== null && has(peer, this.#unsent.event)) this.#unsent = null
     const older = this.replica.sessions.with(peer.host).find((one) => one !== session)
     const unsent = peer.greeting.features.has('dials') ? undefined : this.#take(anyone)
     const events = [
@@ -90,7 +96,7 @@ export class MissedEvents {
     return (hosts) =>
       hosts.filter((host) => {
         const miss = this.#missOf(host)
-        if (miss === undefined || call > miss.toldTo) return false
+        if (miss === undefined || call > miss.toldTo) return call <= (this.#unsent?.toldTo ?? 0)
         miss.toldTo = Math.min(miss.toldTo, this.#calls)
         return true
       })

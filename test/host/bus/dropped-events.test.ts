@@ -66,6 +66,16 @@ test('rejects settled when events have expired while an expected peer was away',
   t.equal(await outcome, 'ERR_UNSENT')
 })
 
+test('rejects settled when its event has expired during the wait for any peer', async (t) => {
+  const { clock, shop, emit, connect, outcomeOf } = start()
+  emit(1)
+  const outcome = outcomeOf(shop.settled())
+  clock.run(3_600_000)
+  connect()
+  emit(1)
+  t.deepEqual([await outcome, await outcomeOf(shop.settled())], ['ERR_UNSENT', ['mail']])
+})
+
 test('rejects settled when events were dropped before the first hello', async (t) => {
   for (const expect of [[], ['mail']]) {
     const { shop, mail, emit, outcomeOf } = start({ expect })
