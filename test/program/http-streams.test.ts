@@ -23,6 +23,21 @@ async function socketOf(host: Program): Promise<string> {
   return (await host.says(/its socket is (.+)\n/))[1] ?? ''
 }
 
+test('answers that an emit is not settled when the buffer has dropped events before a peer had them', async (t) => {
+  const flags = ['--http-write', '--listen', 'tcp://127.0.0.1:0', '--expect', 'β', '--limit', 'bufferMax=2']
+  const { host, port } = await served(t, 'α', ...flags)
+  for (const number of [1, 2, 3]) await post(port, '/bus/order', { args: [number] })
+  const [, uri = ''] = await host.says(/ listens at (tcp:\S+)/)
+  const other = createNode({ host: 'β', connect: [uri] })
+  t.teardown(() => other.close())
+  await other.ready()
+  const emit = async (): Promise<unknown[]> => {
+    const { status, body } = await post(port, '/bus/order', { settleMs: settleMsMax })
+    return [status, (JSON.parse(body) as { settled?: unknown }).settled]
+  }
+  t.deepEqual([await emit(), await emit()], [[200, false], [200, true]])
+})
+
 test('reports only the expiries that pass its filters when a reader gives names and kind', async (t) => {
   const { port, other: { store } } = await pair(t)
   const { text } = events(t, port, '/events?names=calls*&kind=counter')

@@ -180,26 +180,20 @@ function settleOf(given: unknown): number | null {
 }
 
 /**
- * Returns true once all hosts acknowledged all events. Returns the reason after a timeout, and
- * `closed` if this host stops first.
+ * Returns true once all hosts acknowledged all events. Returns the reason after a timeout or a
+ * dropped event, and `closed` if this host stops first.
  */
 async function acknowledged({ bus }: BusBuffer, timeoutMs: number): Promise<true | string> {
-  let isLost = false
-  // `settled` treats a dropped event as acknowledged.
-  const lose = (): void => {
-    isLost = true
-  }
-  bus.stream.on('drop', lose)
   try {
     await bus.settled({ timeoutMs })
-    return isLost ? 'hosts that were away may lack it, and it is kept no longer' : true
+    return true
   } catch (error) {
     if (isGossipError(error) && error.code === 'ERR_TIMEOUT') {
       return reasonIn(error).replace(` ${keptNote}`, '')
     }
+    if (isGossipError(error) && error.code === 'ERR_UNSENT')
+      return 'the buffer has dropped this event, or an earlier one, before all hosts had it'
     if (isGossipError(error) && error.code === 'ERR_CLOSED') return 'closed'
     throw error
-  } finally {
-    bus.stream.off('drop', lose)
   }
 }
