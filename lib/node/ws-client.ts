@@ -6,6 +6,7 @@
  */
 import type { Schema } from '../base/schema.js'
 import { realTime } from '../base/time.js'
+import { warnOnce } from '../base/warn.js'
 import { dialOptions, loadWs } from '../transport/ws-package.js'
 import { Client, type ClientOptions } from '../client/page/client.js'
 import type { ClientSocketClass, Scope } from '../client/page/globals.js'
@@ -17,7 +18,11 @@ export function createClient<S extends Schema = Schema>(options: ClientOptions =
 }
 
 async function load(): Promise<ClientSocketClass> {
-  const { WebSocket } = await loadWs()
+  const { WebSocket } = await loadWs().catch((error: Error) => {
+    // A client does not warn of failed dials, but this one will never succeed.
+    warnOnce(load, 'ws', `${error.message} Keep ws out of a bundle (--external:ws), or pass createClient the option WebSocket.`)
+    throw error
+  })
   return class extends WebSocket {
     constructor(url: string, protocol: string) {
       const dial = new AbortController()
