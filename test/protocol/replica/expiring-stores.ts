@@ -134,3 +134,16 @@ export function madeAnew(): { clock: Clock; store: Store; hand: FakePeer; until:
   clock.run(100)
   return { clock, store, hand, until }
 }
+
+/** A peer whose clock is ahead makes a counter anew with 5 and no expiry, while the old one still rests here. Returns its value. */
+export function valueMadeAnewEarly(): number {
+  const clock = new Clock()
+  const [behind, ahead] = [mortal(clock, 'behind'), mortal(clock, 'ahead', { now: () => clock.date() + skewMsMax / 2 })]
+  link(behind, ahead)
+  const until = clock.date() + lifeMs
+  behind.counter('n').increment(1, { expire: until })
+  goTo(clock, until + newMs - skewMsMax / 4)
+  ahead.counter('n').increment(5)
+  clock.run(100)
+  return behind.counter('n').value
+}

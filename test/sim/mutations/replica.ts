@@ -4,7 +4,7 @@
 import { clearPart, SetKind } from '../../../lib/protocol/kinds/set.js'
 import { addedOf } from '../../../lib/protocol/kinds/set-body.js'
 import { momentOf } from '../../../lib/protocol/log/expire-time.js'
-import { madeAnew } from '../../protocol/replica/expiring-stores.js'
+import { madeAnew, valueMadeAnewEarly } from '../../protocol/replica/expiring-stores.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 
@@ -67,11 +67,11 @@ export const replicaMutations: readonly Mutation[] = [
   },
   {
     name: 'a recreated name is judged by the expiry of the blocked name',
-    seed: 43,
-    history: 'unaudited',
-    patches: [replace('whether a change arrives after its name is over', (real) =>
-      function(kind, name, known) {
-        return real.call(this, kind, name, known ?? name?.expiry?.expire ?? null)
+    story: () => valueMadeAnewEarly() !== 5,
+    patches: [replace('whether a change is stored', (real) =>
+      function(change) {
+        const name = this.log.names.find(change.kind.kind, change.text)
+        return real.call(this, { ...change, known: change.known ?? name?.expiry?.expire ?? null })
       })]
   },
   {
