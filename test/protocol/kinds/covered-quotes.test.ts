@@ -59,6 +59,29 @@ test('hides no count of a name that is used again when an absent host brings bac
   t.end()
 })
 
+test('undoes no reset at a host that has missed an expiry, and so has taken an old quote to cover a new one', (t) => {
+  const clock = new Clock()
+  const [hub, ann, bob, away] = hostsOf(clock, 4) as [Store, Store, Store, Store]
+  const cut = link(away, hub)
+  for (const store of [ann, bob]) link(store, hub)
+  for (const [amount, resetter] of [[5, ann], [3, bob]] as const) {
+    hub.counter('n').increment(amount)
+    clock.run(1_000)
+    resetter.counter('n').reset()
+    clock.run(1_000)
+    if (resetter === bob) break
+    cut()
+    hub.counter('n').extend(clock.date() + 1_000)
+    clock.run(hour)
+  }
+  link(away, hub)
+  clock.run(1_000)
+  ann.counter('n').increment()
+  clock.run(1_000)
+  t.deepEqual([hub, ann, bob, away].map((store) => store.counter('n').value), [1, 1, 1, 1])
+  t.end()
+})
+
 /**
  * Hosts count, reset and meet at random. Beside each, a model keeps all totals and the highest quotes, and
  * drops nothing. Every host is read after each step, so that its cached quotes are used.
