@@ -12,10 +12,12 @@ import { createRooms } from '../../lib/entries/rooms.js'
 import { replicate } from '../../lib/entries/stream.js'
 import { endpointsOf, type EndpointFlags } from '../../program/host/endpoint-flags.js'
 import { ServedNode } from '../../program/host/endpoints.js'
+import { Clock } from '../support/clock.js'
 import { eventually } from '../support/deadline.js'
 import { closeAtEnd, memberOf, next, nodeOf } from '../support/nodes.js'
 import { scratchFolder } from '../support/scratch.js'
 import { slow } from '../support/slow.js'
+import { join, storeAt } from '../support/stores.js'
 
 type Visitor = Store | Client
 type Visit = { hub: Store; visitor: Visitor; node?: GossipNode; isRefused(): boolean }
@@ -260,6 +262,42 @@ testTogether('grants sets, expire and delete to a store, and not to a client, wh
     for (const act of [tag('new'), expire('new'), remove('counter', 'votes')])
       t.deepEqual(await outcomeOf(await arrive(t, way as Way, { write: true }), act), [isRefused, !isRefused])
   }
+})
+
+/** Returns a hub and its visitor in virtual time, and the codes of the hub's refusals. */
+function timedVisit(rights: Rights): { clock: Clock; hub: Store; visitor: Store; refusals: unknown[] } {
+  const [clock, refusals] = [new Clock(), [] as unknown[]]
+  const hub = storeAt(clock, 'hub', { authorize: () => ({ server: false, ...rights }) }).on(
+    'refused',
+    (one) => refusals.push(one)
+  )
+  const visitor = storeAt(clock, 'visitor').on('refused', ignore)
+  join(hub.createStream(), visitor.createStream())
+  return { clock, hub, visitor, refusals }
+}
+
+test('judges only the new vote when a store starts an expired counter again, alone or beside the hub', (t) => {
+  const { clock, hub, visitor, refusals } = timedVisit({ write: isSingleVote, expire: true, delete: false })
+  for (const voters of [[hub, visitor], [visitor], [hub, visitor], [visitor]]) {
+    for (const voter of voters) voter.counter('votes').increment(1, { expire: clock.date() + 10_000 })
+    clock.run(1_000)
+    t.deepEqual([hub.counter('votes').value, refusals], [voters.length, []])
+    clock.run(11_000)
+  }
+  visitor.counter('votes').increment(2, { expire: clock.date() + 10_000 })
+  clock.run(1_000)
+  t.equal(hub.counter('votes').value, 0, 'the rule still binds that vote')
+  t.end()
+})
+
+test('sees no removal when a store starts an expired set again', (t) => {
+  const { clock, hub, visitor, refusals } = timedVisit({ write: ({ action }) => action !== 'remove', expire: true })
+  hub.set('tags').add('old', { expire: clock.date() + 10_000 })
+  clock.run(12_000)
+  visitor.set('tags').add('new', { expire: clock.date() + 10_000 })
+  clock.run(1_000)
+  t.deepEqual([[...hub.set('tags').value], refusals], [['new'], []])
+  t.end()
 })
 
 const requests = [
