@@ -179,17 +179,17 @@ test("opens a signed room empty with new keys only after the site's data was cle
   t.deepEqual([await visit(bob), await rejected(visit(carl)), await visit(bob)], [1, 'ERR_JOURNAL', 2])
 })
 
-test("sends a user's offline write under no other id, and sends it when that user is back", async (t) => {
+test("sends a user's offline write under no other user, and sends it when that user is back, whatever the stream's id", async (t) => {
   pageOf(t)
   const pub = await createPub({ host: 'pub', journal: scratchFolder() })
   t.teardown(() => pub.close())
   const soup = (await pub.open('lunch')).counter('soup')
-  const visit = async (id: string, count: number): Promise<unknown> => {
+  const visit = async (peer: { user?: string; id?: string }, count: number): Promise<unknown> => {
     const rooms = await start(false)
     await add(rooms, count)
     let code: unknown
     const near = rooms.createStream({ want: true, onEnd: (error) => code = error?.code })
-    const far = pub.createStream({ allow: true, id, onEnd() {} })
+    const far = pub.createStream({ allow: true, ...peer, onEnd() {} })
     near.sink(far.source)
     far.sink(near.source)
     await eventually(() => code !== undefined || (near.isSynced && near.pending().length === 0))
@@ -198,7 +198,8 @@ test("sends a user's offline write under no other id, and sends it when that use
     return seen
   }
   t.deepEqual(
-    [await visit('ann', 1), await visit('bob', 10), await visit('ann', 0)],
+    [await visit({ user: 'ann' }, 1), await visit({ user: 'bob' }, 10), await visit({ user: 'ann', id: 'session 2' }, 0)],
     [[undefined, 1], ['ERR_JOURNAL', 1], [undefined, 11]]
   )
+  t.deepEqual([await visit({ id: 'session 3' }, 1), await visit({ id: 'session 4' }, 1)], [[undefined, 12], [undefined, 13]])
 })
