@@ -264,16 +264,17 @@ testTogether('grants sets, expire and delete to a store, and not to a client, wh
   }
 })
 
-/** Returns a hub and its visitor in virtual time, and the codes of the hub's refusals. */
-function timedVisit(rights: Rights): { clock: Clock; hub: Store; visitor: Store; refusals: unknown[] } {
+/** Returns a hub and its visitor in virtual time, and the hub's refusals. */
+function timedVisit(rights: Rights): { clock: Clock; hub: Store; visitor: Store; refusals: unknown[]; cut(): void } {
   const [clock, refusals] = [new Clock(), [] as unknown[]]
   const hub = storeAt(clock, 'hub', { authorize: () => ({ server: false, ...rights }) }).on(
     'refused',
     (one) => refusals.push(one)
   )
   const visitor = storeAt(clock, 'visitor').on('refused', ignore)
-  join(hub.createStream(), visitor.createStream())
-  return { clock, hub, visitor, refusals }
+  const stream = hub.createStream({ onEnd: ignore })
+  join(stream, visitor.createStream({ id: 'hub', onEnd: ignore }))
+  return { clock, hub, visitor, refusals, cut: () => stream.source(true, ignore) }
 }
 
 test('judges only the new vote when a store starts an expired counter again, alone or beside the hub', (t) => {
@@ -287,6 +288,22 @@ test('judges only the new vote when a store starts an expired counter again, alo
   visitor.counter('votes').increment(2, { expire: clock.date() + 10_000 })
   clock.run(1_000)
   t.equal(hub.counter('votes').value, 0, 'the rule still binds that vote')
+  t.end()
+})
+
+test('refuses nothing of a store that was away while its counter expired', (t) => {
+  for (const awayMs of [3_660_000, 8 * 3_600_000]) {
+    const { clock, hub, visitor, refusals, cut } = timedVisit({ write: isSingleVote, expire: false })
+    hub.counter('votes').increment(5, { expire: clock.date() + 3_600_000 })
+    clock.run(1_000)
+    visitor.counter('votes').increment()
+    clock.run(1_000)
+    cut()
+    clock.run(awayMs)
+    join(hub.createStream(), visitor.createStream({ id: 'hub' }))
+    clock.run(20_000)
+    t.deepEqual([hub.counter('votes').value, refusals.length], [0, 0])
+  }
   t.end()
 })
 
