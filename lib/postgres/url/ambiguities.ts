@@ -11,9 +11,9 @@ const used: ReadonlySet<string> = new Set([
   ...['statement_timeout', 'lock_timeout', 'idle_in_transaction_session_timeout', 'query_timeout']
 ])
 
-/** Parameters that ask for what holds anyway, or only label a connection. */
+/** Parameters that are met with these values, or only label a connection. */
 const met =
-  /^(pgbouncer=true|channel_binding=(disable|prefer)|gssencmode=disable|sslsni=1|target_session_attrs=(read-write|primary)|supa=[\w.-]*)$/
+  /^(pgbouncer=true|channel_binding=(disable|prefer|require)|gssencmode=disable|sslsni=1|target_session_attrs=(read-write|primary)|supa=[\w.-]*)$/
 
 const ofSchema = 'remove it. Only the option schema, or the flag --schema, names the schema, and rooms do not move to another one'
 
@@ -21,7 +21,7 @@ const advice: readonly (readonly [name: RegExp, text: string])[] = [
   [/^(schema|currentSchema|search_path)$/i, ofSchema],
   [/^(dbname|database|db)$/i, "the URL's path names the database"],
   [/^(hostaddr|service|socket)$/i, 'write the address as the host'],
-  [/^channel_binding$/, 'remove it, and let sslmode=verify-full protect the login'],
+  [/^channel_binding$/, 'write require, prefer or disable'],
   [/^sslcrl/, 'revoked certificates are accepted'],
   [/ssl|tls|encrypt/i, 'TLS is set by sslmode, sslrootcert, sslcert and sslkey, joined by &']
 ]
