@@ -53,7 +53,7 @@ export async function list<Item extends object>(
     if (!answer.coherent) whole = answer
     for (const row of answer.rows) {
       isEmpty = false
-      const item = shown.itemOf(csv ? { ...row, value: await wholeValueOf(client, row) } : row)
+      const item = shown.itemOf(csv || terminal.json ? { ...row, value: await wholeValueOf(client, row) } : row)
       const fields = (): string[] => shown.columns.map((column) => terminal.data(String(item[column])))
       await terminal.item(item, () => (csv ? csvOf(fields()) : shown.text(item, terminal)))
     }

@@ -136,7 +136,7 @@ test('the program refuses what it would misread, and changes nothing', async (t)
   t.equal((await run(['counter', 'incr', 'n', '9007199254740993', '--bigint', '--host', 'typed'])).out.trim(), '9007199254740993')
 })
 
-test('prints whole values when names are listed as CSV', async (t) => {
+test('prints whole values when names are listed as CSV or JSON', async (t) => {
   await hosted(t, 'whole')
   const [text, digits] = [`${'word '.repeat(40)}end`, '7'.repeat(130)]
   const elements = Array.from({ length: 101 }, (_, i) => `e${1_000 + i}`)
@@ -149,4 +149,7 @@ test('prints whole values when names are listed as CSV', async (t) => {
     `set,b,"${elements.join(', ')}"`,
     `counter:bigint,c,${digits}`
   ])
+  await run(['register', 'set', '..', text, '--text', ...at])
+  const rows = (await run(['names', '--json', ...at])).out.trim().split('\n').map((line) => JSON.parse(line) as { value: string })
+  t.deepEqual(rows.map(({ value }) => value), [`"${text}"`, `"${text}"`, elements.join(', '), digits])
 })
