@@ -5,9 +5,10 @@
  * decides, because editors, rsync, `copytruncate` and gzip put the same text into a new inode.
  * Where the files leave it open whether lines are missed or count twice, the result has a doubt.
  */
-import { basename } from 'node:path'
+import { basename, dirname } from 'node:path'
 import { markedFilesMax } from '../common/limits.js'
 import type { FileReader } from './file-reader.js'
+import type { LogPath } from './input.js'
 import { hasFingerprint, hasInode, mayBeRewriting, sharedStepOf, type FilePosition } from './position.js'
 import { isAlike, isOlder, type OpenedFiles } from './rotation.js'
 import { windowBytes, type TextFile } from './text-file.js'
@@ -41,7 +42,7 @@ type Scan = {
   /** The older files whose names rotation could have made. */
   rotated: readonly TextFile[]
   matches: Matches
-  isLink: boolean
+  log: LogPath
 }
 
 const ifOlder = 'If it has uncounted lines of this log, pipe it into count.'
@@ -52,14 +53,14 @@ const noneMissed: Missed = { missed: [], startAtEnd: new Set(), doubts: [] }
 export async function matchFiles(
   counted: readonly CountedFile[],
   files: OpenedFiles,
-  isLink: boolean,
+  log: LogPath,
   sinceMs: number | null,
   seen: readonly number[] | null
 ): Promise<MatchResult> {
   const { current, older } = files
-  const rotated = older.filter(({ name }) => current !== null && isOlder(name, current.name, isLink))
+  const rotated = older.filter(({ name }) => current !== null && isOlder(name, current.name, log.isLink))
   const matches: Matches = new Map()
-  const scan = { counted, rotated, matches, isLink }
+  const scan = { counted, rotated, matches, log }
   const hasCopy = await matchCounted(scan, files, sinceMs ?? Infinity)
   const [last] = counted
   // The fingerprint alone does not rule out a rotation: a new file may have the same header. The
@@ -89,7 +90,8 @@ async function lossOf(scan: Scan, current: TextFile, last: CountedFile): Promise
   for (const file of scan.rotated) if (await isSureCopy(file, last, current)) return []
   return [
     `${current.name} was counted up to byte ${offset}, but no readable file in its folder has that text now. ` +
-    'If the log was moved or compressed, put it back as an older file. If it was edited or emptied, no exact count is possible.'
+    'If it was rotated into another folder, name that with --rotated-in. If it was renamed or compressed, put it back as an older file. ' +
+    'If it was edited or emptied, no exact count is possible.'
   ]
 }
 
@@ -156,7 +158,7 @@ async function matchCounted(scan: Scan, { current, older, all }: OpenedFiles, si
 
 /** Finds files that were created and rotated after `sinceMs`. */
 async function findMissed(scan: Scan, current: TextFile, newest: CountedFile, sinceMs: number): Promise<Missed> {
-  const { counted, rotated, matches, isLink } = scan
+  const { counted, rotated, matches, log: { isLink, rotatedIn } } = scan
   const last = newest.position
   const matched = new Set(matches.values())
   const free = rotated.filter((file) => !matched.has(file) && file.stats.mtimeMs > sinceMs)
@@ -166,8 +168,8 @@ async function findMissed(scan: Scan, current: TextFile, newest: CountedFile, si
   const others = free.filter((file) => !own.includes(file) && (hasCountedInode(file) || isBornAfter(file, sinceMs)))
   // A name must have a date, or follow the pattern of the counted files: app.1.log may belong to another process.
   const examples = rotated.filter((file) => matched.has(file))
-  const hasKnownPattern = ({ name }: TextFile): boolean => {
-    if (/\d{4}-\d\d-\d|\d{8}/.test(name)) return true
+  const hasKnownPattern = ({ name, path }: TextFile): boolean => {
+    if (dirname(path) === rotatedIn || /\d{4}-\d\d-\d|\d{8}/.test(name)) return true
     if (examples.length > 0) return examples.some((example) => isAlike(name, example.name))
     return !matches.has(newest) || name.startsWith(current.name) || (isLink && isAlike(name, current.name))
   }
@@ -182,7 +184,7 @@ async function findMissed(scan: Scan, current: TextFile, newest: CountedFile, si
   const mayGrow = others.filter((file) => !originals.includes(file) && (isLink || (!hasInode(current, last) && wasRenamed(file))))
   const added = [...originals.filter((file) => !copies.includes(file)), ...mayGrow]
   const doubts = added.filter((file) => !hasKnownPattern(file)).map(({ name }) => {
-    return `${name} is named like an older file of ${current.name}, but may be the log of another program. ${ifOlder}`
+    return `${name} is named like an older file of ${current.name}, but may be the log of another program. If it is not, name its folder with --rotated-in.`
   })
   for (const file of copies) {
     const areSure = await Promise.all(counted.map((one) => isSureCopy(file, one, current)))

@@ -26,6 +26,7 @@ type Query = {
   /** The log's path, which may be a link. */
   path: string
   isLink: boolean
+  rotatedIn?: string | undefined
   /** The previous target of a link, which may be in another folder. */
   before: string | null
   inodes: ReadonlySet<number>
@@ -90,10 +91,12 @@ export function pathsIn(folder: string): string[] {
   }
 }
 
-async function list({ path, isLink, before, inodes, sinceMs }: Query): Promise<Listing> {
+async function list({ path, isLink, rotatedIn, before, inodes, sinceMs }: Query): Promise<Listing> {
   const current = await realpath(path).catch(() => null)
   const base = basename(current ?? before ?? path)
-  const folders = new Set([current ?? path, ...(before === null ? [] : [before])].map(dirname))
+  const folders = new Set(
+    [dirname(current ?? path), before && dirname(before), rotatedIn].filter((one) => typeof one === 'string')
+  )
   const files: Listing['files'] = []
   const seen = new Set<number>()
   const times = new Map<string, number>()

@@ -7,6 +7,7 @@ import {
   closeSync,
   copyFileSync,
   cpSync,
+  mkdirSync,
   openSync,
   readFileSync,
   realpathSync,
@@ -200,6 +201,48 @@ test('counts nothing until it is told to go on when lines may be missing or coun
     writeFileSync(log, lines(1))
     t.deepEqual(await count(), [0, '1 lines\n', false], 'once is enough')
   }
+})
+
+test('continues exactly when it is told the folder of the rotated files', async (t) => {
+  await hosted(t, 'counting')
+  const folder = scratchFolder()
+  const [log, old] = [join(folder, 'app.log'), join(folder, 'old')]
+  const count = async (...flags: string[]): Promise<string> => {
+    const { code, out, err } = await run(['count', log, '--host', 'counting', ...flags])
+    return code === 0 ? out.trim() : err
+  }
+  let turn = 0
+  const rotate = async (added: number): Promise<void> => {
+    const copy = join(old, `app.log.${turn += 1}.gz`)
+    appendFileSync(log, lines(added))
+    writeFileSync(copy, gzipSync(readFileSync(log)))
+    truncateSync(log)
+    await untilLaterThan(copy)
+  }
+  mkdirSync(old)
+  writeFileSync(log, lines(2))
+  await count()
+  await rotate(0)
+  appendFileSync(log, lines(3))
+  await count('--inexact')
+  await rotate(4)
+  await rotate(5)
+  t.match(await count(), /--rotated-in/)
+  t.equal(await count('--rotated-in', old), '9 lines', 'and skips the file that earlier runs have counted')
+  await rotate(6)
+  t.equal(await count('--rotated-in', old), '6 lines')
+})
+
+test('counts the copy of a log that was empty when it is told that app.1.log is no other log', async (t) => {
+  await hosted(t, 'counting')
+  const folder = scratchFolder()
+  const log = join(folder, 'app.log')
+  const count = ['count', log, '--host', 'counting']
+  writeFileSync(log, '')
+  await says(t, count)
+  writeFileSync(join(folder, 'app.1.log'), lines(4))
+  t.match((await run(count)).err, /--rotated-in/)
+  t.equal(await says(t, [...count, '--rotated-in', folder]), '4 lines')
 })
 
 test('goes on when an idle log is rotated until its last counted file is deleted', async (t) => {
