@@ -2,6 +2,7 @@
  * Tests a Level journal whose database is damaged, or is written by a second journal.
  */
 import { once } from 'node:events'
+import { fileURLToPath } from 'node:url'
 import { Worker } from 'node:worker_threads'
 import { ClassicLevel } from 'classic-level'
 import { MemoryLevel } from 'memory-level'
@@ -104,7 +105,7 @@ test('refuses the journal of a second thread, until the first is closed', slow, 
     const db = new (require('classic-level').ClassicLevel)(path, { multithreading: true })
     require('tsx/cjs/api').require(entry, entry).openLevel(db).then(() => 'open', (error) => error.code)
       .then((outcome) => db.close().then(() => parentPort.postMessage(outcome)))`
-  const workerData = { path, entry: `${import.meta.dirname}/../../lib/entries/level.ts` }
+  const workerData = { path, entry: fileURLToPath(new URL('../../lib/entries/level.ts', import.meta.url)) }
   const openInThread = async (): Promise<unknown> => (await once(new Worker(code, { eval: true, workerData }), 'message'))[0]
   const db = new ClassicLevel(path, { multithreading: true })
   const journal = await openLevel(db)

@@ -57,7 +57,10 @@ const mayDiffer = {
     'Seals.$restoredTo',
     'UnconfirmedWrites.$earlier.arrival',
     'ReturnedWrites.$replaced.arrival',
-    'JournalWriter.written.end'
+    'JournalWriter.written.end',
+    'OverwrittenCells.$givenTo',
+    'Repeats.$origins',
+    'Expiry.oldCellArrival'
   ],
   'caches of the last lookup': ['Cells.$cached', 'Names.$cached', 'Names.$group', 'Names.$text', 'Names.$hash', 'Names.$row'],
   'the twins have different journals and clocks': ['JournalWriter.journal', 'VirtualClock'],

@@ -46,6 +46,8 @@ export const ready: Case[] = [{
     t.notOk(await world.isSettledIn(minute, calls))
     const wire = world.connect(bob, pub)
     await world.until(() => bob.store.peers().some(({ host, connected }) => connected && host === pub.host))
+    // The pub identifies Bob a moment later, and would report an earlier cut as an error.
+    await world.run(1)
     wire.cut()
     t.notOk(await world.isSettledIn(minute, calls))
     world.connect(bob, pub)
