@@ -62,7 +62,11 @@ const gaps = []
 beta.stream.on('gap', ({ host, from, to, author }) => gaps.push([host, from, to, typeof author]))
 there.length = 0
 link(alpha, beta)
-await alpha.settled()
+// Unlike the release, today's package reports the dropped events, to one call only.
+await alpha.settled().catch((error) => {
+  if (error.code !== 'ERR_UNSENT') throw error
+  return alpha.settled()
+})
 await until(() => there.length === 6)
 say('after a cut', [gaps, there.filter(([how]) => how === 'on')])
 for (const args of [[new Date()], [{ at: () => {} }]]) {

@@ -42,14 +42,14 @@ const columns = records(ann, 'column/')
 const keyed = ['To do', 'Done', 'To do'].map((title) => columns.insert({ title }, { key: title, time: title.length }))
 say('keyed', [keyed, titlesOf(columns.value)])
 
-// Apps of 0.7.0 may do these three things, although each is a step from losing data. Later versions warn.
+// Apps of 0.7.0 may do these two things, although each is a step from losing data. Later versions warn.
 const { emitWarning } = process
 process.emitWarning = () => {}
 const imported = records(ann, 'import/')
 const blank = imported.insert({ tags: ['b', 'a'], ['long '.repeat(60)]: 1 }, { key: '' })
 say('a blank key and a long column', [blank, Object.keys(imported.get(blank)).length])
-say('sorted in place', imported.get(blank).tags.sort())
 process.emitWarning = emitWarning
+say('sorted', imported.get(blank).tags.toSorted())
 
 link(ann, bob)
 await ann.settled()
