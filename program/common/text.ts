@@ -38,9 +38,12 @@ export function bytes(n: number): string {
   return step === 0 ? `${n} B` : `${(n / 1_000 ** step).toFixed(1)} ${steps[step]}`
 }
 
-/** Formats milliseconds since 1970 as ISO 8601. */
+/** Formats milliseconds since 1970 as ISO 8601. A peer can send a time that no `Date` holds, which stays a number. */
 export function moment(at: number | 'never' | null): string {
-  return at === null ? 'not set' : at === 'never' ? 'never' : new Date(at).toISOString()
+  if (at === null) return 'not set'
+  if (at === 'never') return 'never'
+  const date = new Date(at)
+  return Number.isNaN(date.getTime()) ? `${at} ms after 1970` : date.toISOString()
 }
 
 /** Whether colours may be written to a stream. */
