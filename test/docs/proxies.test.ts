@@ -125,7 +125,11 @@ const skip = lack(spawnSync('nginx', ['-v']).status === 0 ? null : 'there is no 
 test('nginx passes names with slashes and writes of pages to a host below a path', { skip }, async (t) => {
   const http = readFileSync(new URL('../../docs/operations/http.md', import.meta.url), 'utf8')
   const [location = ''] = /^location \/alpha\/.*?^}/ms.exec(http) ?? []
-  const [cwd, host, port] = [scratchFolder(), await served(t, 'alpha', '--http-write'), await freePort()]
+  const [cwd, host, port] = [
+    scratchFolder(),
+    await served(t, 'alpha', '--http-write', '--http-token', 'sesame'),
+    await freePort()
+  ]
   writeFileSync(
     join(cwd, 'config'),
     `daemon off; pid pid; events {}
@@ -140,7 +144,9 @@ test('nginx passes names with slashes and writes of pages to a host below a path
   await polled(() => ask(port, '/alpha/ready').then(() => true, () => false))
   const name = 'a/../b ?%é'
   const origin = `http://127.0.0.1:${port}`
-  const { body } = await post(port, `/alpha/counters/${encodeURIComponent(name)}?numbers=bigint`, { increment: 1 }, { origin })
+  const path = `/alpha/counters/${encodeURIComponent(name)}?numbers=bigint`
+  t.equal((await post(port, path, { increment: 1 }, { origin })).status, 401, 'not without the token')
+  const { body } = await post(port, path, { increment: 1 }, { origin, authorization: 'Bearer sesame' })
   t.deepEqual(JSON.parse(body), { name, value: '1', coherent: true })
   t.match((await ask(port, '/alpha/')).body, /^<!doctype html>/)
 })

@@ -7,6 +7,7 @@ import { createNode, type GossipNode } from '../../lib/entries/node.js'
 import { program, run } from '../support/built.js'
 import { Program } from '../support/program.js'
 import { ask, events, post, read, relayed, served, until } from '../support/requests.js'
+import { codeOf } from '../support/stores.js'
 
 /** A host of the built program, and a node of this process that is connected to it and emits what others hear there. */
 async function pair(t: Test): Promise<{ host: Program; port: number; other: GossipNode; uri: string }> {
@@ -194,6 +195,7 @@ test('delivers a whole burst of another host, and reports dropped events as a ga
   const [, gap = '{}'] = /event: gap\ndata: (.*)/.exec(listener.text()) ?? []
   const { from, to, host: whose } = JSON.parse(gap) as { from: number; to: number; host: string }
   t.deepEqual([whose, from, to], ['β', burst + 1, burst + 500])
+  await other.bus.settled().then(() => t.fail('dropped events were confirmed'), (error) => t.equal(codeOf(error), 'ERR_UNSENT'))
   t.match((await ask(port, '/metrics')).body, /^pull_gossip_bus_missed_events_total\{.*\} 500$/m)
 })
 
