@@ -5,6 +5,7 @@
 import * as fc from 'fast-check'
 import test from 'tape'
 import { link, type Limits, type Store } from '../../../index.js'
+import { addedOf } from '../../../lib/protocol/kinds/set-body.js'
 import { Clock } from '../../support/clock.js'
 import { holds } from '../../support/property.js'
 import { seedsOf } from '../../sim/seeds.js'
@@ -24,21 +25,30 @@ class Model {
   }
 }
 
-/** A store, and the adds that it has received according to its own events. */
+/** A store, and the adds that it has received or made. The event `change` would leave out the repeated ones. */
 class Replica {
   readonly heard = new Map<string, Set<string>>()
 
   constructor(readonly store: Store, private readonly model: Model) {
-    store.on('change', ({ author: by, part, body }) => {
-      const [add] = body as [number]
-      if (add === 0 || part === '') return
-      for (const adds of [this.heard, model.adds])
-        adds.set(part.slice(1), (adds.get(part.slice(1)) ?? new Set()).add(`${by} ${add}`))
+    store.attach({
+      change: ({ author, part, body }) => {
+        const add = addedOf(body)
+        if (add === 0 || part === '') return
+        for (const adds of [this.heard, model.adds])
+          adds.set(part.slice(1), (adds.get(part.slice(1)) ?? new Set()).add(`${author.id} ${add}`))
+      }
     })
   }
 
+  /** A repeated add replaces the earlier ones of its author, so a host that has seen it removes those too. */
   remove(elements: Iterable<string>): void {
-    for (const element of elements) for (const add of this.heard.get(element) ?? []) this.model.removed.add(add)
+    for (const element of elements) {
+      const heard = [...this.heard.get(element) ?? []].map((add) => add.split(' '))
+      for (const add of this.model.adds.get(element) ?? []) {
+        const [author, seq] = add.split(' ')
+        if (heard.some(([by, upto]) => by === author && Number(seq) <= Number(upto))) this.model.removed.add(add)
+      }
+    }
   }
 }
 
