@@ -15,6 +15,7 @@ import { Session } from '../../../lib/protocol/sync/session.js'
 import { limits, type Limits } from '../../../lib/base/limits.js'
 import type { Author } from '../../../lib/protocol/log/author.js'
 import { isLive, isSame, type Change } from '../../../lib/protocol/log/change.js'
+import { latest } from '../../../lib/protocol/log/expire-time.js'
 import type { Abort, SourceCallback } from '../../../lib/base/pull.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { parseAll as parse } from '../../../lib/protocol/wire/parse-optional.js'
@@ -278,11 +279,25 @@ class Victim {
   /** Names of which an end was said, whose time it may be at once. */
   private readonly ending = new Set<string>()
   private readonly neighbours: [Session, Session]
+  /** Dropped changes that came again, and were dropped again at once. They pass through the log, but are duplicates. */
+  private lostAgain = 0
+  /** Own writes that have lost. They stay dropped even if the winner's author goes on with a lower stamp. */
+  private readonly overwritten = new Set<Fact>()
 
   constructor(private readonly dice: Dice, private readonly tree: Tally, chosen = dice.pick(bounds)) {
     clock.now = begun
     this.mortal = chosen.graceMs !== undefined || dice.odds(0.2)
     this.replica = new ModelHost('v', now, chosen)
+    const { replica } = this.replica
+    const learn = replica.learn.bind(replica)
+    replica.learn = (change) => {
+      const outcome = learn(change)
+      if (outcome === 'lacked' && change.author.liveAt(change.seq) === undefined) this.lostAgain += 1
+      if (change.kind.kind === 'register') {
+        for (const fact of this.replica.facts) if (isOverwritten(fact, this.replica)) this.overwritten.add(fact)
+      }
+      return outcome
+    }
     write(this.replica, 'v')
     this.replica.assign('x', 7)
     // The neighbour's frames are small, that any victim takes them.
@@ -316,7 +331,7 @@ class Victim {
     return [...inconsistencies(this.replica), ...(ended ? ['the session with an honest neighbour ended'] : [])]
   }
 
-  /** Where the host wrote, and neither it nor time nor a set took that back: what is there that it did not write last. */
+  /** Where the host wrote, and neither it nor time nor a set nor a later write took that back: what is there that it did not write last. */
   estranged(): string[] {
     const { replica, facts } = this.replica
     const last = new Map(facts.map((fact) => [placeOf(fact), fact]))
@@ -325,9 +340,9 @@ class Victim {
     const places = [...last].filter(([, { kind, name }]) => kind !== 'set' && !this.ending.has(`${kind} ${name}`)).map((
       [place]
     ) => place)
-    const faults = places.filter((place) =>
-      live.get(place)?.seq !== last.get(place)?.seq || text(live.get(place)) !== text(last.get(place))
-    )
+    const faults = places.filter((place) => live.has(place) || !this.overwritten.has(last.get(place) as Fact)).filter((
+      place
+    ) => live.get(place)?.seq !== last.get(place)?.seq || text(live.get(place)) !== text(last.get(place)))
     return faults.map((place) =>
       `${replica.own.id} wrote ${JSON.stringify(last.get(place))}, and holds ${JSON.stringify(live.get(place))}`
     )
@@ -372,7 +387,7 @@ class Victim {
 
   /** How many changes came in, and how many were kept, held already, or refused: none is lost, none is counted twice. */
   private accounts({ counts, refusals }: Session): { came: number; told: number } {
-    let told = this.replica.replica.log.end + counts.duplicates
+    let told = this.replica.replica.log.end - this.lostAgain + counts.duplicates
     for (const count of refusals.counts.values()) told += count
     return { came: counts.changesIn, told }
   }
@@ -427,6 +442,16 @@ function cellsBut(doubted: ReadonlySet<string>, replica: ModelHost): Map<string,
   )
 }
 
+/** Whether a host drops a register's cell, because it has another author's later write that expires no sooner. */
+function isOverwritten(cell: Fact, at: ModelHost): boolean {
+  const stampOf = ({ body }: Fact): number => (body as [number])[0]
+  return cell.kind === 'register' &&
+    at.live().some((rival) =>
+      rival.kind === cell.kind && rival.name === cell.name && rival.author !== cell.author && stampOf(rival) > stampOf(cell) &&
+      latest(rival.expire, cell.expire) === rival.expire
+    )
+}
+
 /** What an honest host, once it was joined with another, holds otherwise than that one. */
 function differences(other: ModelHost, tree: Tally): string[] {
   const { replica } = other
@@ -442,7 +467,11 @@ function differences(other: ModelHost, tree: Tally): string[] {
   const [here, there] = [honest, other].map((one) => cellsBut(doubted, one)) as [Map<string, string>, Map<string, string>]
   tree.count('cells compared', here.size)
   tree.count('cells of doubtful names', replica.log.size - there.size)
-  const places = sessions[1].refusals.counts.size > 0 ? there.keys() : new Set([...here.keys(), ...there.keys()])
+  // A host that has refused changes lacks them, and still holds what they have overwritten.
+  const overwritten = new Set(other.live().filter((cell) => isOverwritten(cell, honest)).map(placeOf))
+  const places = sessions[1].refusals.counts.size > 0
+    ? [...there.keys()].filter((place) => here.has(place) || !overwritten.has(place))
+    : new Set([...here.keys(), ...there.keys()])
   const faults = [...places].filter((place) => here.get(place) !== there.get(place)).map((place) =>
     `${here.get(place)} is not ${there.get(place)}`
   )
