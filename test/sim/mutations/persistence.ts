@@ -116,7 +116,7 @@ export const journalMutations: (Mutation & { journal: JournaledOptions })[] = [
   },
   {
     name: 'a batch stores only the last of the own cells ahead',
-    seed: 811,
+    seed: 640,
     journal: { small: true },
     patches: [replace('which cells a journal batch stores ahead', (real) =>
       function(...args) {
