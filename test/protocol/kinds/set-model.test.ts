@@ -30,7 +30,7 @@ class Replica {
   readonly heard = new Map<string, Set<string>>()
 
   constructor(readonly store: Store, private readonly model: Model) {
-    store['attach']({
+    store['core'].attach({
       change: ({ author, part, body }) => {
         const add = addedOf(body)
         if (add === 0 || part === '') return
