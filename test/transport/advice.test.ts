@@ -21,7 +21,7 @@ test('lets a page in when the advice for its refusal is followed', async (t) => 
   t.match(String(await warned), advice)
   for (const key of ['origins', 'admit', 'clients']) t.throws(() => createNode({ host: 'hub', [key]: origin }), advice, key)
 
-  const hub = nodeOf(t, 'hub', { listen, transports: { ws: ws({ origins: origin }) } })
+  const hub = nodeOf(t, 'hub', { listen, authorize: () => true, transports: { ws: ws({ origins: origin }) } })
   await listening(hub)
   const page = new WebSocket(String(hub.info()), { origin })
   t.teardown(() => page.terminate())

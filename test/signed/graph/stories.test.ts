@@ -114,15 +114,15 @@ test('keeps everybody when a start has fewer hops, or an application had its own
   t.end()
 })
 
-test('refuses a start with a list, which would drop all others, until a start has followed all', (t) => {
+test('hides the others at a start with a list, and shows them again when a later list has them', (t) => {
   const { world, anns, eves } = village()
   const carls = world.device(carl, { follow: [eve] })
   world.meet(carls, eves)
   carls.restart({})
   world.clock.run(1_000)
   for (const one of [anns, carls]) {
-    t.throws(() => one.restart({ follow: [] }), { code: 'ERR_JOURNAL', message: /follow graph/ })
-    one.restart({ follow: 'all' })
+    one.restart({ follow: [] })
+    t.equal(one.shown(eve), 0)
     world.clock.run(1_000)
     one.restart({ follow: [eve] })
     t.equal(one.shown(eve), 5)
