@@ -1,0 +1,68 @@
+/**
+ * Lets the first upgraded host of a mesh miss the expiry of a counter, beside two hosts of the released version.
+ */
+import test from 'tape'
+import type { Store } from '../../index.js'
+import { Fleet, type Host } from '../promises/expiry/fleet.js'
+import { sorts, today, type Product } from '../promises/expiry/hosts.js'
+import { modes } from '../promises/world/modes.js'
+import { hour, minute, second } from '../promises/world/time.js'
+import { forEachRelease, type Project } from '../support/released.js'
+
+/** Only bob runs today's version. */
+async function mixedMesh(t: test.Test, project: Project) {
+  const released = { ...await project.load<object>('.'), ...await project.load<object>('./node') } as Product
+  const [room = ''] = await modes.plain.rooms(1)
+  const fleet = new Fleet(sorts.mesh, room, 1, (name) => ({ product: name === 'bob' ? today : released, aheadMs: 0 }))
+  const [hub, ann, bob] = fleet.hosts as [Host, Host, Host]
+  for (const host of fleet.hosts) await fleet.start(host)
+  for (const host of [ann, bob]) fleet.connect(host)
+  t.teardown(async () => {
+    for (const host of fleet.hosts) await fleet.leave(host, 'stops')
+  })
+  const count = async (host: Host, amount: number): Promise<void> => {
+    await fleet.use(host, (store: Store) => store.counter('hits').increment(amount, { expire: fleet.time.date() + hour }))
+    await fleet.time.run(3 * second)
+  }
+  const totals = async (): Promise<number[]> => {
+    const values: number[] = []
+    for (const host of [bob, hub, ann]) await fleet.use(host, (store) => values.push(store.counter('hits').value))
+    return values
+  }
+  return { fleet, hub, ann, bob, count, totals }
+}
+
+forEachRelease('sliding expiries beside hosts', (project, version) => {
+  for (const absence of ['stops', 'is cut off', 'sleeps'] as const) {
+    test(`has all counts at ready() when a host ${absence} while hosts of ${version} keep a counter alive`, async (t) => {
+      const { fleet, hub, ann, bob, count, totals } = await mixedMesh(t, project)
+      await count(bob, 100)
+      await count(hub, 1_000)
+      await fleet.leave(bob, absence)
+      for (let i = 0; i < 4; i += 1) {
+        await fleet.time.run(40 * minute)
+        await count(ann, 1)
+      }
+      bob.machine.wake()
+      if (bob.running === null) await fleet.start(bob)
+      fleet.connect(bob)
+      t.deepEqual(await totals(), [1_104, 1_104, 1_104])
+      await count(bob, 1)
+      t.deepEqual(await totals(), [1_105, 1_105, 1_105])
+    })
+  }
+
+  for (const restarts of [false, true]) {
+    test(`adds no expired count to a new use at ${version} when a host returns${restarts ? ' after a restart' : ''}`, async (t) => {
+      const { fleet, ann, bob, count, totals } = await mixedMesh(t, project)
+      await count(bob, 100)
+      await fleet.leave(bob, 'is cut off')
+      await fleet.time.run(3 * hour)
+      await count(ann, 1)
+      if (restarts) await fleet.stop(bob).then(() => fleet.start(bob))
+      fleet.connect(bob)
+      await fleet.time.run(minute)
+      t.deepEqual(await totals(), [1, 1, 1])
+    })
+  }
+})
