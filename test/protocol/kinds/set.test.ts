@@ -5,7 +5,7 @@ import * as fc from 'fast-check'
 import pull from 'pull-stream'
 import test from 'tape'
 import type { ChangeView, Store } from '../../../index.js'
-import { meet } from '../../signed/hosts.js'
+import { ann, bob, hostOf, meet } from '../../signed/hosts.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { character, holds } from '../../support/property.js'
 import { storeAt, storesAt } from '../../support/stores.js'
@@ -82,39 +82,72 @@ const listeners: Record<string, (store: Store, listener: () => void) => unknown>
 }
 
 for (const [what, listen] of Object.entries(listeners)) {
-  test(`comes to rest when two hosts add their elements in a listener of ${what}`, async (t) => {
-    const clock = new Clock()
-    const stores = chain(clock, 'α', 'β')
-    let calls = 0
-    for (const store of stores) {
-      listen(store, () => {
-        calls += 1
-        if (calls < 100) { for (const element of [store.host, 'both', 'both']) store.set('s').add(element) }
-      })
+  test(`comes to rest when two hosts add their elements in a listener of ${what}, also with ever later expiries`, async (t) => {
+    for (const isExtending of [false, true]) {
+      const clock = new Clock()
+      const stores = chain(clock, 'α', 'β')
+      let calls = 0
+      for (const store of stores) {
+        listen(store, () => {
+          if ((calls += 1) >= 100) return
+          const expire = isExtending ? store.now() + 3_600_000 + calls : undefined
+          for (const element of [store.host, 'both', 'both']) store.set('s').add(element, { expire })
+        })
+      }
+      stores[0].set('s').add('first')
+      for (let i = 0; i < 100; i += 1) {
+        clock.run(100)
+        await runPromises()
+      }
+      t.deepEqual([calls < 20, values(stores[1])], [true, ['both', 'first', 'α', 'β']])
     }
-    stores[0].set('s').add('first')
-    for (let i = 0; i < 100; i += 1) {
-      clock.run(100)
-      await runPromises()
-    }
-    t.deepEqual([calls < 20, values(stores[1])], [true, ['both', 'first', 'α', 'β']])
   })
 }
 
-test("tells listeners of a repeated add with an expiry only when it extends the set's", (t) => {
+test('extends the expiry at every host, and tells no listener, when a repeated add has a later one', (t) => {
   const clock = new Clock()
   const [a, b] = chain(clock, 'α', 'β')
   const end = a.now() + 60_000
-  a.set('s').add('x')
-  a.set('s').add('y', { expire: end })
+  a.set('s').add('x', { expire: end })
   clock.run(100)
-  const changes = kept(b)
-  const heard = [end - 2_000, end - 1_000, end, end + 1_000].map((expire) => {
-    a.set('s').add('x', { expire })
-    clock.run(100)
-    return changes.length
-  })
-  t.deepEqual([heard, b.set('s').expire], [[0, 0, 0, 1], end + 1_000])
+  const [changes, sizes] = [kept(b), [] as number[]]
+  b.set('s').on('change', ({ length }) => sizes.push(length))
+  a.set('s').add('x', { expire: end + 60_000 })
+  clock.run(90_000)
+  t.deepEqual([changes.length, sizes, b.set('s').expire, values(b)], [0, [], end + 60_000, ['x']])
+  clock.run(60_000)
+  t.deepEqual(sizes, [0], 'the listener hears of the later expiry')
+  t.end()
+})
+
+test('tells listeners of a repeated add when it arrives after the set has expired', (t) => {
+  const clock = new Clock()
+  const [a, b] = storesAt(clock, 'α', 'β')
+  a.set('s').add('x', { expire: a.now() + 60_000 })
+  meet(clock, a, b)
+  const sizes: number[] = []
+  b.set('s').on('change', ({ length }) => sizes.push(length))
+  a.set('s').add('x', { expire: a.now() + 600_000 })
+  clock.run(90_000)
+  meet(clock, a, b)
+  t.deepEqual(sizes, [0, 1])
+  t.end()
+})
+
+test('tells listeners when an element of a signed set has expired, and a repeated add brings it back', (t) => {
+  const clock = new Clock()
+  const [a, b] = [hostOf(clock, ann), hostOf(clock, bob)]
+  a.set('s').add('lasting')
+  const sizes: number[] = []
+  b.set('s').on('change', ({ length }) => sizes.push(length))
+  for (const ms of [30_000, 60_000]) {
+    a.set('s').add('x', { expire: a.now() + ms })
+    meet(clock, a, b)
+  }
+  a.set('s').add('x', { expire: a.now() + 600_000 })
+  clock.run(90_000)
+  meet(clock, a, b)
+  t.deepEqual(sizes, [2, 1, 2])
   t.end()
 })
 
