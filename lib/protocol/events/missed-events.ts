@@ -20,6 +20,7 @@ import type { Seq } from '../log/seq-set.js'
 import type { Replica } from '../replica/replica.js'
 import type { Peer } from '../sync/peer.js'
 import type { Session } from '../sync/session.js'
+import type { Absence } from '../sync/sessions.js'
 
 /** Peers come and go without end. */
 const rememberedMax = 100
@@ -28,15 +29,13 @@ const rememberedMax = 100
 const anyone = ''
 
 /** A dropped event. `newest` is the number of the newest session at that time. */
-type Dropped = { author: Author; seq: Seq; endsAt: number; newest: number }
+type Dropped = { author: Author; seq: Seq; arrival: number; endsAt: number; newest: number }
 
 /** `older` is the peer of another session, which may still deliver the event. `toldTo` is the last call that hears of the miss. */
 type Miss = { event: Dropped; older?: Peer | undefined; toldTo: number }
 
 export class MissedEvents {
   #last: Dropped | null = null
-  /** For each expected host or address that has never answered: the arrival of the first event that is meant for it. */
-  readonly #meantFrom = new LazyMap<string, number>()
   readonly #suspects = new LazyMap<string, Dropped>()
   readonly #misses = new LazyMap<string, Miss>()
   /** The last event of rule 4. */
@@ -45,24 +44,21 @@ export class MissedEvents {
 
   constructor(private readonly replica: Replica) {}
 
-  /** Call when this host has emitted an event. */
-  emitted({ arrival }: Change): void {
-    const { absent } = this.replica.sessions
-    for (const host of this.#meantFrom.keys()) if (absent.get(host) !== null) this.#meantFrom.delete(host)
-    for (const [host, peer] of absent) if (peer === null && !this.#meantFrom.has(host)) this.#meantFrom.set(host, arrival)
-  }
-
   /** Call when one of this host's events was dropped. `isUnsent` says that no peer was there to get it. */
   dropped({ author, seq, expire, arrival }: Change, isUnsent: boolean, stalled: readonly Session[]): void {
-    const { absent, newest } = this.replica.sessions
-    const event = this.#last = { author, seq, endsAt: momentOf(expire), newest }
+    const { newest, unansweredCount } = this.replica.sessions
+    const event = this.#last = { author, seq, arrival, endsAt: momentOf(expire), newest }
     if (isUnsent) this.#unsent = { event, toldTo: this.#calls }
-    if (isUnsent && this.#meantFrom.size === 0) remember(this.#suspects, anyone, event)
-    for (const [host, peer] of absent) {
-      const lacksIt = peer === null ? arrival >= (this.#meantFrom.get(host) ?? Infinity) : !has(peer, event)
-      if (lacksIt) remember(this.#suspects, host, event)
-    }
+    if (isUnsent && unansweredCount === 0) remember(this.#suspects, anyone, event)
     for (const { name } of stalled) remember(this.#misses, name, { event, toldTo: Infinity })
+  }
+
+  /** Call when an absence of a host or an address ends. It is judged only now, so that no event visits all absent hosts. */
+  endAbsence(host: string, { peer, logEnd, newest }: Absence): void {
+    const event = this.#last
+    if (event === null) return
+    if (peer === null ? event.arrival > logEnd : event.newest >= newest && !has(peer, event))
+      remember(this.#suspects, host, event)
   }
 
   /** Call when a session has ended. The events that it was sent may not have arrived. */

@@ -3,11 +3,17 @@
  */
 import test from 'tape'
 import { createFlood, link, type Bus, type BusOptions } from '../../../index.js'
+import { memory } from '../../../lib/entries/node.js'
 import { Clock } from '../../support/clock.js'
+import { memberOf, next } from '../../support/nodes.js'
 import { FakePeer, join } from '../../support/stores.js'
+import { codeOf } from '../../support/thrown.js'
+import { visitsOf } from '../../support/work.js'
 import { busAt } from './buses.js'
 
 const bufferMax = 10
+
+const hostsOf = (count: number): string[] => Array.from({ length: count }, (_, i) => `host-${i}`)
 
 /** A shop whose buffer is small, and a peer that it has not met yet. */
 function start(options: BusOptions = {}) {
@@ -157,4 +163,41 @@ test("rejects a flood's settled when it has dropped messages", async (t) => {
   for (const message of [1, 2, 3, 4]) ann.append(message)
   link(ann, bob)
   t.equal(await outcomeOf(ann.settled()), 'ERR_UNSENT')
+})
+
+test('rejects settled when the first of many absent hosts has missed an event', async (t) => {
+  const { shop, emit, connect, outcomeOf } = start({ expect: ['mail', ...hostsOf(500)] })
+  emit(2 * bufferMax)
+  connect()
+  t.equal(await outcomeOf(shop.settled({ peers: 1 })), 'ERR_UNSENT')
+})
+
+test('resolves settled when a host is expected only after the dropped events were emitted', async (t) => {
+  const { clock, shop, emit, connect, outcomeOf } = start()
+  connect(busAt(clock, 'audit').bus)
+  emit(2 * bufferMax)
+  const [ours, theirs] = [shop.createStream({ host: 'mail' }), busAt(clock, 'mail').bus.createStream()]
+  emit(bufferMax)
+  join(ours, theirs)
+  t.deepEqual(await outcomeOf(shop.settled()), ['audit', 'mail'])
+})
+
+test('emits and drops with the same work when many expected hosts are absent', (t) => {
+  const [few, many] = [1, 500].map((count) => {
+    const { shop } = start({ expect: hostsOf(count) })
+    return visitsOf(() => {
+      for (let i = 0; i < 10 * bufferMax; i += 1) shop.emit('order', i)
+    })
+  }) as [number, number]
+  t.ok(many < 1.5 * few, `${many} and ${few} steps`)
+  t.end()
+})
+
+test("rejects a node's settled when events were dropped before anyone answered at its address", async (t) => {
+  const network = memory()
+  const shop = memberOf(t, network, 'shop', { connect: 'memory://mail', limits: { bufferMax } }).on('backoff', () => {})
+  for (let i = 0; i < 2 * bufferMax; i += 1) shop.bus.emit('order', i)
+  await next(shop, 'backoff')
+  memberOf(t, network, 'mail').bus.on('order', () => {})
+  t.equal(await shop.bus.settled().catch(codeOf), 'ERR_UNSENT')
 })
