@@ -7,7 +7,7 @@
 import type { Schema } from '../base/schema.js'
 import { realTime } from '../base/time.js'
 import { warnOnce } from '../base/warn.js'
-import { dialOptions, loadWs } from '../transport/ws-package.js'
+import { dialOptions, loadWs, remedyOf } from '../transport/ws-package.js'
 import { Client, type ClientOptions } from '../client/page/client.js'
 import type { ClientSocketClass, Scope } from '../client/page/globals.js'
 
@@ -17,13 +17,15 @@ export function createClient<S extends Schema = Schema>(options: ClientOptions =
   return new Client<S>(options, scope, realTime, scope.location === undefined ? { load } : scope.WebSocket)
 }
 
+/** A server's bundle may lack `ws`, or have it in a form that cannot run. Its client then dials with Node's own class. */
 async function load(): Promise<ClientSocketClass> {
-  const { WebSocket } = await loadWs().catch((error: Error) => {
-    // A client does not warn of failed dials, but this one will never succeed.
-    warnOnce(load, 'ws', `${error.message} Keep ws out of a bundle (--external:ws), or pass createClient the option WebSocket.`)
-    throw error
+  const ws = await loadWs().catch(({ cause }: Error) => {
+    const problem = "A client dials with Node's own WebSocket, which can keep the process alive after close()"
+    const remedy = 'Keep ws out of a bundle (--external:ws), or pass createClient the option WebSocket.'
+    warnOnce(load, 'ws', `${problem}, because it cannot use the package ws (${remedyOf(cause as Error)}). ${remedy}`)
   })
-  return class extends WebSocket {
+  if (ws === undefined) return WebSocket
+  return class extends ws.WebSocket {
     constructor(url: string, protocol: string) {
       const dial = new AbortController()
       super(url, protocol, dialOptions(new URL(url), undefined, dial.signal))
