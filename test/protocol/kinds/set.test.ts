@@ -89,7 +89,8 @@ for (const [what, listen] of Object.entries(listeners)) {
       let calls = 0
       for (const store of stores) {
         listen(store, () => {
-          if ((calls += 1) >= 100) return
+          calls += 1
+          if (calls >= 100) return
           const expire = isExtending ? store.now() + 3_600_000 + calls : undefined
           for (const element of [store.host, 'both', 'both']) store.set('s').add(element, { expire })
         })
