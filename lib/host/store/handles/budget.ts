@@ -2,6 +2,7 @@
  * Implements the handle of a budget: an amount that hosts never overspend, even while they are
  * disconnected.
  */
+import { abortSignal } from '../../../base/abort.js'
 import { checkOptions, span } from '../../../base/option-rules.js'
 import { GossipError, shown, shownWrong } from '../../../base/errors.js'
 import { BudgetKind, EscrowCell, takenFrom } from '../../../protocol/kinds/budget.js'
@@ -13,7 +14,7 @@ import { BudgetKeeper } from './budget-keeper.js'
 import type { BasicStore } from '../basic-store.js'
 import { Handle } from './handle.js'
 import type { Until, WriteOptions } from './handle.js'
-import { abortSignal, type Reading } from './listenable.js'
+import type { Reading } from './listenable.js'
 
 /** The value of a budget, as known to this host. */
 export type BudgetValue = {

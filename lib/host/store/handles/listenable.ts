@@ -2,7 +2,8 @@
  * Defines the base class of all handles, such as the result of `store.counter(name)`. It reads a
  * name's value, and subscribes to its changes.
  */
-import { call, check, checkOptions, hasCalls } from '../../../base/option-rules.js'
+import { subscribeUntil, type Ending, type Subscribe } from '../../../base/abort.js'
+import { check } from '../../../base/option-rules.js'
 import type { Rule } from '../../../base/option-rules.js'
 import { misuse, type GossipError } from '../../../base/errors.js'
 import type { Kind } from '../../../protocol/kinds/kind.js'
@@ -10,7 +11,7 @@ import { Shown } from '../../../base/inspectable.js'
 import { primitiveOf, readingOf } from '../../../base/reading.js'
 import type { BasicStore } from '../basic-store.js'
 import { keyOf } from '../listeners.js'
-import type { Ending, ValueListener } from '../listeners.js'
+import type { ValueListener } from '../listeners.js'
 
 /** The result of a read or a write: the value at this host, and whether this host is in sync. */
 export type Reading<Value> = {
@@ -25,12 +26,9 @@ export type Reading<Value> = {
 
 const change: Rule = ['"change"', (event) => event === 'change']
 
-/** The rule for the option `signal`. */
-export const abortSignal: Rule = ['an AbortSignal', (value) => hasCalls(value, ['addEventListener'])]
-
 export abstract class Listenable<K extends Kind, Value> extends Shown {
   /** Set at the first use of `subscribe`. `last` is the value that was last returned. */
-  declare private watched?: { subscribe: (listener: () => void) => () => void; last?: Value }
+  declare private watched?: { subscribe: Subscribe; last?: Value }
 
   constructor(
     /** The name of this value, such as `'calls'` for `store.counter('calls')`. */
@@ -95,14 +93,13 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
    * newest value. It ends when `signal` is aborted or the store closes.
    */
   changes(options: Ending = {}): AsyncGenerator<Value, void, undefined> {
-    checkOptions(options, { signal: abortSignal }, 'changes')
     return this.store.valueListeners.changes(this, options)
   }
 
   /**
    * Calls a listener, without arguments, whenever the value may have changed. Returns a function
-   * that unsubscribes. After a local write, the listener runs before the write returns. After a
-   * peer's write or an expiry, it runs at most once in each turn of the event loop.
+   * that unsubscribes, as an abort of `signal` does. After a local write, the listener runs before the
+   * write returns. After a peer's write or an expiry, it runs at most once in each turn of the event loop.
    *
    * It is made for UI frameworks: `useSyncExternalStore(counter.subscribe, () => counter.value)`.
    * Once you have used `subscribe`, `value` stays the same object until it changes, so do not
@@ -110,13 +107,11 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
    *
    * @throws GossipError `ERR_OPTION` if `listener` is not a function.
    */
-  get subscribe(): (listener: () => void) => () => void {
+  get subscribe(): Subscribe {
     // React reads `value` before it subscribes. So the getter, not the call, makes values stable.
     this.watched ??= {
-      subscribe: (listener) => {
-        check('a listener', call, listener ?? null)
-        return this.watch(listener)
-      }
+      subscribe: (listener: () => void, options?: Ending) =>
+        subscribeUntil(this.store.valueListeners.cleanups, listener, options, (run) => this.watch(run))
     }
     return this.watched.subscribe
   }
