@@ -6,6 +6,7 @@
  *
  * Nothing polls. Whatever changes that state asks for a review, and so does whatever sets a deadline.
  */
+import type { Ending } from '../base/abort.js'
 import { GossipError, isGossipError, reasonIn, reportable } from '../base/errors.js'
 import { parseJson } from '../base/parse-json.js'
 import { ignore } from '../base/pull.js'
@@ -37,7 +38,7 @@ export interface ContextListener {
 }
 
 /** `outcome` says what the timeout has left behind. `timeoutMs` counts from `startedAt`, or else from the wait's start. */
-export type Deadline = { timeoutMs: number | undefined; outcome: string; cause?: () => Error | null; startedAt?: number }
+export type Deadline = Ending & { timeoutMs: number | undefined; outcome: string; cause?: () => Error | null; startedAt?: number }
 
 export class GroupsContext {
   readonly time: Time
@@ -120,14 +121,14 @@ export class GroupsContext {
       throw new GossipError('ERR_TIMEOUT', cause === undefined ? problem : `${problem} The reason: ${reasonIn(cause)}`, { cause })
     }
     const now = this.time.now()
-    const { timeoutMs, startedAt = now } = deadline ?? {}
+    const { timeoutMs, signal, startedAt = now } = deadline ?? {}
     const leftMs = timeoutMs === undefined ? undefined : Math.max(0, startedAt + timeoutMs - now)
     // The alarm does not keep a process running, but a caller that waits must.
     const release = this.time.after(foreverMs, ignore)
     const timed = leftMs === undefined ? 0 : 1
     this.#timedWaits += timed
     const onEnd = (): void => void (this.#timedWaits -= timed)
-    return this.#waiters.waitUntil(condition, { timeoutMs: leftMs, onTimeout, onEnd }).finally(release)
+    return this.#waiters.waitUntil(condition, { timeoutMs: leftMs, signal, onTimeout, onEnd }).finally(release)
   }
 
   close(): void {

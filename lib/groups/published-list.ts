@@ -1,6 +1,7 @@
 /**
  * Shows the groups and the connection to the application, as handles for `useValue`.
  */
+import type { Subscribe } from '../base/abort.js'
 import { GossipError, type SessionError } from '../base/errors.js'
 import { Published } from '../base/published.js'
 import type { Gone, GroupRow } from './group-row.js'
@@ -40,7 +41,7 @@ export type GroupsHandle<Value> = {
   readonly value: Value
   readonly initial: Value
   /** Adds a listener, and returns a function that removes it. */
-  readonly subscribe: (listener: () => void) => () => void
+  readonly subscribe: Subscribe
 }
 
 /** A published value that is compared by its content. */

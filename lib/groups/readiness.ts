@@ -1,23 +1,25 @@
 /**
  * Implements `ready`: waits until the pub has a group's writes so far. Later writes do not hold that up.
  */
+import { untilAbort, type ReadyOptions } from '../base/abort.js'
 import { turnOf } from '../base/turns.js'
 import type { RoomsPeer } from '../rooms/port/peer.js'
 import type { Vector } from '../rooms/port/port.js'
 import { groupIn } from './catalog.js'
 import type { GroupRow } from './group-row.js'
 import type { ActiveTab } from './active-tab.js'
+import { timeoutMsDefault } from './options.js'
 import { isWithin } from './pub/sent-writes.js'
 import type { Tab } from './tab.js'
 
 /** This device's writes to a room when the wait first saw a stream, and a test of their arrival. */
 type Mark = { peer: RoomsPeer; room: string; written: Vector; isDelivered: () => boolean }
 
-export async function untilReady(tab: Tab, id: string, timeoutMs: number): Promise<void> {
+export async function untilReady(tab: Tab, id: string, { timeoutMs = timeoutMsDefault, signal }: ReadyOptions): Promise<void> {
   const { catalog, time } = tab.context
   let mark: Mark | null = null
   // Rooms tell of a write only after its turn.
-  await Promise.all([turnOf(time), catalog.refresh()])
+  await untilAbort(signal, () => Promise.all([turnOf(time), catalog.refresh()]))
   tab.active?.pub.dialler?.noteUse()
   /** Takes a new mark for each stream and room. Returns whether the wait is over. */
   const review = (active: ActiveTab): boolean => {
@@ -32,7 +34,7 @@ export async function untilReady(tab: Tab, id: string, timeoutMs: number): Promi
     return mark !== null && lacksOnlyLaterWrites(active, mark)
   }
   const cause = (): Error | null => tab.conditions()(groupIn(catalog.value, id)).error
-  await tab.until(review, { timeoutMs, outcome: 'the group goes on syncing', cause })
+  await tab.until(review, { timeoutMs, signal, outcome: 'the group goes on syncing', cause })
 }
 
 /** Null until this journal has the writes of the device's other journals. */

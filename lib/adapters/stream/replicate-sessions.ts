@@ -8,6 +8,7 @@
  * - A port is a line within one program. An error other than a timeout would repeat, so it closes
  *   the port. With `onEnd` the port is always closed, because the caller may replace it.
  */
+import { onAbort } from '../../base/abort.js'
 import { isGossipError, type GossipError, type SessionError } from '../../base/errors.js'
 import { warnOfFailure } from '../../base/failure-warnings.js'
 import { noMux } from '../../base/connection-failures.js'
@@ -26,7 +27,7 @@ import type { Connection } from '../../transport/connection.js'
 import { ReusableLine, type Keeper } from './reusable-line.js'
 import { has } from './duck-typing.js'
 
-/** One session. It has no stream if the store refused to make one. */
+/** One session. It has no stream if the store refused to make one, or the signal was aborted. */
 type Attempt = {
   stream: Duplex<Frame, unknown> | null
   connection: Connection | null
@@ -62,6 +63,8 @@ export class ReplicateSessions implements Keeper {
   #cancelWait: (() => void) | null = null
   /** Between two sessions, the store's close is watched, because no session would tell of it. */
   #unwatch: (() => void) | null = null
+  /** The signal is watched during a session, and while `#unwatch` is set. Otherwise the next session finds it aborted. */
+  #cancelAbort: () => void = ignore
   /** Closes a socket that waits for its Protomux; null if none waits. */
   #giveUp: (() => void) | null = null
 
@@ -70,7 +73,8 @@ export class ReplicateSessions implements Keeper {
     private readonly store: Linkable,
     private readonly options: StreamOptions,
     private readonly onEnd: StreamOptions['onEnd'],
-    private readonly reopen: boolean | undefined
+    private readonly reopen: boolean | undefined,
+    private readonly signal: AbortSignal | undefined
   ) {
     this.#core = coreOf(store)
     this.#time = this.#core?.time ?? realTime
@@ -117,7 +121,10 @@ export class ReplicateSessions implements Keeper {
       if (line.isKept) line.release()
     } else if (this.#attempt.isOver) {
       // The store would otherwise hold every port whose page was closed.
-      if (!line.wire.canVanish) this.#unwatch ??= this.#watchClose(() => this.stop())
+      if (!line.wire.canVanish) {
+        this.#unwatch ??= this.#watchClose(() => this.stop())
+        this.#watchAbort()
+      }
       if (line.canOpen) this.#cancelWait ??= this.#time.after(this.#graceMs + this.#backoff.next(1), () => this.answer())
     }
   }
@@ -142,7 +149,13 @@ export class ReplicateSessions implements Keeper {
     return rooms === undefined ? null : () => void rooms.off('close', close)
   }
 
+  #watchAbort(): void {
+    this.#cancelAbort()
+    this.#cancelAbort = onAbort(this.signal, () => this.stop())
+  }
+
   #stopWaiting(): void {
+    if (this.#attempt.isOver) this.#cancelAbort()
     this.#cancelWait?.()
     this.#unwatch?.()
     this.#cancelWait = this.#unwatch = null
@@ -150,12 +163,18 @@ export class ReplicateSessions implements Keeper {
 
   #create(): Attempt {
     const attempt: Attempt = { stream: null, connection: null, beganAt: this.#time.now(), isOver: false }
+    if (this.signal?.aborted === true) {
+      this.#isStopped = true
+      queueMicrotask(() => this.#end(attempt, null))
+      return attempt
+    }
     try {
       attempt.stream = this.store.createStream({ ...this.options, onEnd: (error) => this.#end(attempt, error) })
     } catch (error) {
       if (!isGossipError(error) || error.code === 'ERR_OPTION') throw error
       queueMicrotask(() => this.#end(attempt, error))
     }
+    this.#watchAbort()
     return attempt
   }
 
@@ -172,6 +191,7 @@ export class ReplicateSessions implements Keeper {
     const error = this.#giveUp !== null && reason?.code === 'ERR_HELLO' ? noMux() : reason
     this.#giveUp?.()
     attempt.isOver = true
+    if (attempt === this.#attempt) this.#cancelAbort()
     if (attempt.stream !== null && attempt.connection !== null) this.#releaseLater(attempt.connection)
     const lastedMs = this.#time.now() - attempt.beganAt
     if (lastedMs >= this.#limits.stableMs) this.#backoff.reset()

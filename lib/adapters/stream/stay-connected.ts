@@ -1,6 +1,7 @@
 /**
  * Keeps a store connected to one peer, over a connection and a pipeline that the user provides.
  */
+import { abortSignal, onAbort, type Ending } from '../../base/abort.js'
 import { isGossipError, misuse, shown, type SessionError } from '../../base/errors.js'
 import { quietDialsMax, warnOfDial, warnOfFailure, type Warning } from '../../base/failure-warnings.js'
 import { call, checkOptions, without, type Rules } from '../../base/option-rules.js'
@@ -22,7 +23,7 @@ type Wait = Parameters<NonNullable<StayConnectedOptions['onBackoff']>>[0]
 const quietTimeoutsMax = 3
 
 /** The options of `stayConnected`. The first five are those of `createStream`. */
-export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 'receive' | 'delayMs'> & {
+export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 'receive' | 'delayMs'> & Ending & {
   /** Pipes a new connection and its stream into each other, through your codec. Default: through `doubleline`. */
   pipe?: ((connection: PacingConnection, stream: Duplex<Frame, unknown>) => unknown) | undefined
   /** Called after a failed dial or a lost connection, before the next dial. It replaces the warnings. */
@@ -31,7 +32,7 @@ export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 
 
 /**
  * Connects a store, flood or bus to one peer, and reconnects with backoff until the store closes.
- * Returns a function that disconnects immediately, and stops.
+ * Returns a function that disconnects immediately, and stops. An abort of `signal` does the same.
  *
  * `dial` opens a new connection each time: anything that `connectionOf` takes, or a promise of it.
  * The peer is expected from the start, so `ready()` and `settled()` wait across reconnects.
@@ -46,10 +47,16 @@ export function stayConnected(
   const core = coreOf(Object(store) as Linkable)
   if (core === null) throw misuse(`stayConnected takes a store, flood or bus, not ${shown(store)}. Rooms have connect()`)
   if (typeof dial !== 'function') throw misuse('stayConnected takes a function that dials, such as () => connect(port, host)')
-  const rules: Rules<StayConnectedOptions> = { ...without(streamRules, 'expected', 'onEnd'), pipe: call, onBackoff: call }
+  const rules: Rules<StayConnectedOptions> = {
+    ...without(streamRules, 'expected', 'onEnd'),
+    pipe: call,
+    onBackoff: call,
+    signal: abortSignal
+  }
   checkOptions(options, rules, 'stayConnected')
+  const { id, pipe, onBackoff, signal, ...streamOptions } = options
+  if (signal?.aborted === true) return ignore
   core.checkOpen('nothing was dialled')
-  const { id, pipe, onBackoff, ...streamOptions } = options
   // The id appears in warnings, and users may pass an address with its token.
   const label = withoutUserAndQuery(String(id ?? options.host ?? 'the server'))
   const warning = { host: core, subject: `${core.host} has no link to ${label}`, hint: 'pass onBackoff to stayConnected' }
@@ -70,17 +77,23 @@ export function stayConnected(
   })
   // In a browser, dial without a pause when the network is back or the page is shown, as a page's node does.
   const stopWaking = 'addEventListener' in globalThis ? watchWakes(globalThis, core.time, () => link.redial.hurry()) : ignore
-  const detach = core.attach({ close: stopWaking, isRedialling: (host) => host === link.whom })
-  link.begin()
   let isStopped = false
-  return () => {
+  const stop = (): void => {
     if (isStopped) return
     if (options.send !== false) core.lostWrites.disconnecting(link.whom)
     isStopped = true
-    stopWaking()
+    stopWatching()
     detach()
     link.stop()
   }
+  const cancelAbort = onAbort(signal, stop)
+  const stopWatching = (): void => {
+    stopWaking()
+    cancelAbort()
+  }
+  const detach = core.attach({ close: stopWatching, isRedialling: (host) => host === link.whom })
+  link.begin()
+  return stop
 }
 
 /** Warns of a failed dial or a lost connection, if that is due. */

@@ -8,6 +8,7 @@
  * reconnected. After a failed write, the journal checks whether another page has written (`verify`
  * in level-journal.ts).
  */
+/// <reference lib="esnext.disposable" preserve="true" />
 import { lifeOf } from '../../host/core/random-ids.js'
 import { journals } from '../../host/core/parts.js'
 import { GossipError, misuse, shown } from '../../base/errors.js'
@@ -35,7 +36,7 @@ const hostKey = 'host'
 /**
  * A page's journal. `host` is the same at every load. `parts` lets small stores write the journal.
  */
-export type PageJournal = Journal & {
+export type PageJournal = Journal & AsyncDisposable & {
   readonly host: string
   readonly parts: { readonly journals: typeof journals }
   close(done?: Done): void

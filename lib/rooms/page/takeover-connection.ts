@@ -1,9 +1,9 @@
 /**
  * Implements `connect` of rooms with the option `takeover`. It dials whenever this tab has the rooms.
  */
+import { checkWait, type ReadyOptions } from '../../base/abort.js'
 import { GossipError, reasonIn } from '../../base/errors.js'
 import { warnOfCallback } from '../../base/warn.js'
-import { checkOptions, span } from '../../base/option-rules.js'
 import { Published } from '../../base/published.js'
 import { Waiters } from '../../base/wait.js'
 import { RoomsConnection, type ConnectionStatus, type ConnectOptions, type RoomsAddress, type StatusHandle } from '../connect.js'
@@ -47,8 +47,9 @@ export class TakeoverConnection {
     this.status = this.published.handle
   }
 
-  async ready(options: { timeoutMs?: number | undefined } = {}): Promise<void> {
-    checkOptions(options, { timeoutMs: span }, 'ready')
+  async ready(options: ReadyOptions = {}): Promise<void> {
+    checkWait(options, 'ready')
+    const { signal } = options
     const { time } = this.rooms
     const endAt = time.now() + (options.timeoutMs ?? Infinity)
     const leftMs = (): number | undefined => (endAt === Infinity ? undefined : Math.max(1, Math.ceil(endAt - time.now())))
@@ -58,10 +59,10 @@ export class TakeoverConnection {
       throw new GossipError('ERR_TIMEOUT', `${problem} The reason: ${reasonIn(cause)}`, { cause })
     }
     for (;;) {
-      await this.waiters.waitUntil(() => !this.isPaused, { timeoutMs: leftMs(), onTimeout })
+      await this.waiters.waitUntil(() => !this.isPaused, { timeoutMs: leftMs(), signal, onTimeout })
       const { rooms, current } = this
       try {
-        return await current.ready({ timeoutMs: leftMs() })
+        return await current.ready({ timeoutMs: leftMs(), signal })
       } catch (error) {
         if (this.isClosed || !rooms.isClosed) throw error
       }
@@ -80,6 +81,7 @@ export class TakeoverConnection {
     this.isClosed = true
     this.onClose()
     this.tell()
+    this.published.cleanups.close()
   }
 
   /** Call it when the tab has lost its rooms, or has new ones. */
