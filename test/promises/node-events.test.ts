@@ -1,0 +1,38 @@
+/**
+ * Tests `once` and `on` of `node:events` with our emitters. `npm run types` checks the types here.
+ */
+import { on, once } from 'node:events'
+import test from 'tape'
+import { createBus, createStore, link } from '../../index.js'
+import { createNode } from '../../lib/entries/node.js'
+
+test("resolves with the typed arguments when a store's event is awaited", async (t) => {
+  await using alpha = createStore({ host: 'alpha' })
+  await using beta = createStore({ host: 'beta' })
+  const connected = once(alpha, 'connect')
+  link(alpha, beta)
+  const [peer] = await connected
+  t.equal(peer.host satisfies string, 'beta')
+  // @ts-expect-error A peer has no such field.
+  t.equal(peer.hots, undefined)
+})
+
+test("rejects when the signal of a wait for a node's event is aborted", async (t) => {
+  await using node = createNode({ host: 'alpha' })
+  const abort = new AbortController()
+  const connected = once(node, 'connect', { signal: abort.signal })
+  abort.abort()
+  t.match(await connected.then(String, String), /^AbortError/)
+})
+
+test('gives the typed events of a bus when a loop reads them', async (t) => {
+  await using shop = createBus<{ order: [id: number] }>({ host: 'shop' })
+  await using mail = createBus<{ order: [id: number] }>({ host: 'mail' })
+  const [first, all] = [once(mail, 'order'), on(mail, 'order')]
+  link(shop, mail)
+  for (const id of [1, 2]) shop.emit('order', id)
+  const ids = [...await first]
+  for await (const [id] of all) if (ids.push(id satisfies number) === 3) break
+  // @ts-expect-error The IDs are numbers.
+  t.deepEqual(ids satisfies string[], [1, 1, 2])
+})
