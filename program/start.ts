@@ -1,11 +1,10 @@
 /**
  * Loads the program (main.ts), or explains that Node is too old.
  */
-import { join } from 'node:path'
-import { evaluate } from './code-cache.js'
-
-/** What scripts/program.mjs makes of main.ts. */
-type Main = (require: NodeJS.Require, filename: string) => void
+import { existsSync, statSync } from 'node:fs'
+import { createRequire, enableCompileCache, flushCompileCache } from 'node:module'
+import { dirname, join } from 'node:path'
+import { makeFolder, ownFolder } from './common/socket-folders.js'
 
 /** A code cache holds what its first run has used. These commands use much that others do not. */
 const caches = new Map([['host', 'host'], ['demo-host', 'host'], ['journal', 'journal'], ['count', 'count']])
@@ -25,7 +24,20 @@ if ((major < 26 || (major === 26 && minor < 4)) && !('Deno' in globalThis)) {
   process.stderr.write(`pull-gossip: this is Node ${node}, but the program needs Node 26.4 or later. Install a newer Node.\n`)
   process.exitCode = 1
 } else {
-  const filename = join(__dirname, 'main.js')
-  const main = evaluate(filename, caches.get(command) ?? 'command') as Main
-  main(require, filename)
+  cacheCode(caches.get(command) ?? 'command')
+  createRequire(__filename)('./main.js')
+}
+
+/** Turns on Node's compile cache, which nearly halves the time of a start. The cache is executed, so its folder must be private. */
+function cacheCode(name: string): void {
+  // Deno lacks this cache. Under --permission, even a look at the folder may throw.
+  if ('Deno' in globalThis || Object.hasOwn(process, 'permission') || process.env.NODE_DISABLE_COMPILE_CACHE !== undefined) return
+  const folder = `${ownFolder()}-code`
+  // A logout removes the parent folder, which a cache must not bring back.
+  if (!existsSync(dirname(folder)) || makeFolder(folder) !== null) return
+  // V8 crashes on the cache of another build of Node, and Node compares only versions.
+  const { size, mtimeMs } = statSync(process.execPath)
+  enableCompileCache(join(folder, `${name}-${size}-${mtimeMs}`))
+  // Node writes the cache only at the exit, which a killed host never reaches.
+  setTimeout(flushCompileCache, 1_000).unref()
 }
