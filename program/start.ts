@@ -6,14 +6,9 @@ import { createRequire, enableCompileCache, flushCompileCache } from 'node:modul
 import { dirname, join } from 'node:path'
 import { makeFolder, ownFolder } from './common/socket-folders.js'
 
-/** A code cache holds what its first run has used. These commands use much that others do not. */
-const caches = new Map([['host', 'host'], ['demo-host', 'host'], ['journal', 'journal'], ['count', 'count']])
-
-const [, , command = ''] = process.argv
-
 // A host that is still loading has nothing to close. `runHost` replaces these listeners. They come
 // first, because PID 1 of a container ignores signals that it has no listener for.
-if (command === 'host') {
+if (process.argv[2] === 'host') {
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(0))
 }
 
@@ -24,12 +19,12 @@ if ((major < 26 || (major === 26 && minor < 4)) && !('Deno' in globalThis)) {
   process.stderr.write(`pull-gossip: this is Node ${node}, but the program needs Node 26.4 or later. Install a newer Node.\n`)
   process.exitCode = 1
 } else {
-  cacheCode(caches.get(command) ?? 'command')
+  cacheCode()
   createRequire(__filename)('./main.js')
 }
 
-/** Turns on Node's compile cache, which nearly halves the time of a start. The cache is executed, so its folder must be private. */
-function cacheCode(name: string): void {
+/** Turns on Node's compile cache. The cache is executed, so its folder must be private. */
+function cacheCode(): void {
   // Deno lacks this cache. Under --permission, even a look at the folder may throw.
   if ('Deno' in globalThis || Object.hasOwn(process, 'permission') || process.env.NODE_DISABLE_COMPILE_CACHE !== undefined) return
   const folder = `${ownFolder()}-code`
@@ -37,7 +32,7 @@ function cacheCode(name: string): void {
   if (!existsSync(dirname(folder)) || makeFolder(folder) !== null) return
   // V8 crashes on the cache of another build of Node, and Node compares only versions.
   const { size, mtimeMs } = statSync(process.execPath)
-  enableCompileCache(join(folder, `${name}-${size}-${mtimeMs}`))
+  enableCompileCache(join(folder, `${size}-${mtimeMs}`))
   // Node writes the cache only at the exit, which a killed host never reaches.
-  setTimeout(flushCompileCache, 1_000).unref()
+  setImmediate(flushCompileCache)
 }
