@@ -1,13 +1,13 @@
 /**
  * A chat between terminals, without a server: each line reaches all members, directly or through others.
  *
- *     node --import tsx example/chat.ts NAME            says where it listens
- *     node --import tsx example/chat.ts NAME PORT…      and talks to those that listen there
+ *     node example/chat.ts NAME            says where it listens
+ *     node example/chat.ts NAME PORT…      and talks to those that listen there
  *
  * An empty line lists the members. The end of the input leaves the chat.
  */
 import { createInterface } from 'node:readline'
-import { createBus } from '../lib/entries/node.js'
+import { createBus } from 'pull-gossip/node'
 
 const [name = 'somebody', ...ports] = process.argv.slice(2)
 const bus = createBus<{ say: [name: string, line: string] }>({ channel: 'chat', acknowledgeInterval: 100 })

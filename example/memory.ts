@@ -1,9 +1,9 @@
 /**
  * Two stores in memory: each increments a counter, and both read the sum.
  *
- *     node --import tsx example/memory.ts
+ *     node example/memory.ts
  */
-import { createStore, link } from '../index.js'
+import { createStore, link } from 'pull-gossip'
 
 const alpha = createStore({ host: 'α' })
 const beta = createStore({ host: 'β' })

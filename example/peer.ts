@@ -1,15 +1,14 @@
 /**
  * A peer of server.ts: counts a visit, waits until the server has it, and leaves.
  *
- *     node --import tsx example/peer.ts [port]     starts the server itself unless told where one listens
+ *     node example/peer.ts [port]     starts the server itself unless told where one listens
  */
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
-import { extname } from 'node:path'
 import pull from 'pull-stream'
-import { createStore } from '../index.js'
-import { connect } from '../lib/entries/tcp.js'
-import { doubleline } from '../lib/protocol/wire/codec.js'
+import { createStore } from 'pull-gossip'
+import { connect } from 'pull-gossip/tcp'
+import { doubleline } from 'pull-gossip/codec'
 
 const store = createStore({ host: `peer ${process.pid}`, expect: ['server'] })
 const visits = store.counter('visits')
@@ -29,7 +28,7 @@ console.log('after:', visits.read(), 'known to', hosts.join())
 await store.close()
 
 async function startServer(): Promise<number> {
-  const server = fork(new URL(`./server${extname(import.meta.url)}`, import.meta.url))
+  const server = fork(new URL('./server.ts', import.meta.url))
   const [port] = (await once(server, 'message')) as [number]
   return port
 }

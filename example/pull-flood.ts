@@ -1,7 +1,7 @@
 /**
  * A flood piped as pull-flood's users piped it: node:net, stream-to-pull-stream, pull-json-doubleline.
  *
- *     node --import tsx example/pull-flood.ts
+ *     node example/pull-flood.ts
  *
  * These published modules have faults of their own (a late socket error, aborted reads): other examples use our TCP and codec.
  */
@@ -9,7 +9,7 @@ import net, { type AddressInfo, type Socket } from 'node:net'
 import doubleline from 'pull-json-doubleline'
 import pull from 'pull-stream'
 import toPull from 'stream-to-pull-stream'
-import { createFlood, type Flood } from '../index.js'
+import { createFlood, type Flood } from 'pull-gossip'
 
 /** Pipes a flood through a socket. Only the client passes an `id`, because that makes it wait for the peer. */
 function join(socket: Socket, flood: Flood, id?: string): void {

@@ -1,14 +1,14 @@
 /**
  * A store behind a TCP port: every connection becomes a stream of the store, and all peers share its counters.
  *
- *     node --import tsx example/server.ts [port]     a free port unless told
- *     node --import tsx example/peer.ts <port>       in another terminal
+ *     node example/server.ts [port]     a free port unless told
+ *     node example/peer.ts <port>       in another terminal
  *
  * Ends when its last peer left, or when none came for ten seconds.
  */
-import { createStore } from '../index.js'
-import { createServer } from '../lib/entries/tcp.js'
-import { doubleline } from '../lib/protocol/wire/codec.js'
+import { createStore } from 'pull-gossip'
+import { createServer } from 'pull-gossip/tcp'
+import { doubleline } from 'pull-gossip/codec'
 
 const store = createStore({ host: 'server' })
 const visits = store.counter('visits')

@@ -42,7 +42,10 @@ function check(folder) {
     { ...config, include: ['.'], exclude: [] },
     ts.sys,
     folder,
-    { skipLibCheck: false }
+    {
+      skipLibCheck: false,
+      paths: { 'pull-gossip': [join(folder, 'index.d.ts')], 'pull-gossip/*': [join(folder, 'lib/entries/*.d.ts')] }
+    }
   )
   const program = ts.createProgram({ rootNames: fileNames, options })
   const files = fileNames.filter((name) => !name.endsWith('/untyped.d.ts')).map((name) => program.getSourceFile(name))

@@ -1,15 +1,15 @@
 /**
  * Signed stores in a hyperswarm, whose keys are their identities; here on a test network of this machine.
  *
- *     npm ci --prefix example/networks && node --import tsx example/networks/hyperswarm-signed.cjs
+ *     node hyperswarm-signed.cjs
  */
 'use strict'
 const Hyperswarm = require('hyperswarm')
 const createTestnet = require('hyperdht/testnet')
 // As installed: require('pull-gossip'), require('pull-gossip/signed') and require('pull-gossip/stream').
-const { createStore } = require('../../index.ts')
-const { identityOf, signed } = require('../../lib/entries/signed.ts')
-const { replicate } = require('../../lib/entries/stream.ts')
+const { createStore } = require('pull-gossip')
+const { identityOf, signed } = require('pull-gossip/signed')
+const { replicate } = require('pull-gossip/stream')
 
 const topic = Buffer.alloc(32, 'lunch')
 

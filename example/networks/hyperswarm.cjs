@@ -1,14 +1,14 @@
 /**
  * Stores that find each other by a topic through hyperswarm, also behind home routers; here on a test network of this machine.
  *
- *     npm ci --prefix example/networks && node --import tsx example/networks/hyperswarm.cjs
+ *     node hyperswarm.cjs
  */
 'use strict'
 const Hyperswarm = require('hyperswarm')
 const createTestnet = require('hyperdht/testnet')
 // As installed: require('pull-gossip') and require('pull-gossip/stream').
-const { createStore } = require('../../index.ts')
-const { replicate } = require('../../lib/entries/stream.ts')
+const { createStore } = require('pull-gossip')
+const { replicate } = require('pull-gossip/stream')
 
 const topic = Buffer.alloc(32, 'calls')
 

@@ -1,15 +1,15 @@
 /**
  * A protocol for libp2p: the stores of two peers replicate over one stream.
  *
- *     npm ci --prefix example/networks && node --import tsx example/networks/libp2p.mjs
+ *     node libp2p.mjs
  */
 import { createLibp2p } from 'libp2p'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
 // As installed: 'pull-gossip' and 'pull-gossip/stream'.
-import { createStore } from '../../index.ts'
-import { replicate } from '../../lib/entries/stream.ts'
+import { createStore } from 'pull-gossip'
+import { replicate } from 'pull-gossip/stream'
 
 const protocol = '/calls/1'
 

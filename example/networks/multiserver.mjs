@@ -1,15 +1,15 @@
 /**
  * A store over multiserver and secret-handshake, as Scuttlebutt has them: both ends prove their keys, and all is encrypted.
  *
- *     npm ci --prefix example/networks && node --import tsx example/networks/multiserver.mjs
+ *     node multiserver.mjs
  */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { createServer } from 'node:net'
 // As installed: 'pull-gossip' and 'pull-gossip/stream'.
-import { createStore } from '../../index.ts'
-import { replicate } from '../../lib/entries/stream.ts'
+import { createStore } from 'pull-gossip'
+import { replicate } from 'pull-gossip/stream'
 
 const require = createRequire(import.meta.url)
 const MultiServer = require('multiserver')

@@ -1,17 +1,18 @@
 /**
  * NATS as a transport: hosts of several sites reach each other by name through a server that all can dial.
  *
- *     npm ci --prefix example/networks && node --import tsx example/networks/nats.mjs nats://127.0.0.1:4222
+ *     node nats.mjs nats://127.0.0.1:4222
  */
 import { connect, createInbox } from 'nats'
 // As installed: 'pull-gossip/node'.
-import { createNode } from '../../lib/entries/node.ts'
+import { createNode } from 'pull-gossip/node'
 
 /** One end of a connection: it hears what is published to `inbox`, and publishes to the inbox of the other end. An empty message is the end. */
 function connectionOf(client, inbox, to = '') {
   const heard = client.subscribe(inbox)
   const messages = heard[Symbol.asyncIterator]()
   const end = () => {
+    if (client.isClosed()) return
     client.publish(connection.to)
     heard.unsubscribe()
   }

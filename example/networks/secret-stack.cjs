@@ -1,7 +1,7 @@
 /**
  * A plugin for secret-stack: the stores of two peers replicate over the peers' existing connection.
  *
- *     npm ci --prefix example/networks && node --import tsx example/networks/secret-stack.cjs
+ *     node secret-stack.cjs
  */
 'use strict'
 const { randomBytes } = require('node:crypto')
@@ -10,7 +10,7 @@ const { createServer } = require('node:net')
 const SecretStack = require('secret-stack')
 const pull = require('pull-stream')
 // As installed: require('pull-gossip').
-const { createStore } = require('../../index.ts')
+const { createStore } = require('pull-gossip')
 
 const gossip = {
   name: 'gossip',

@@ -1,17 +1,15 @@
 /**
- * Runs the code of README.md and the pages under docs/. Each block must compile, print what it
- * says, and end by itself.
+ * Runs the code of README.md and the pages under docs/ with plain Node. Each block must compile,
+ * print what it says, and end by itself.
  */
 import { execFile } from 'node:child_process'
-import { symlinkSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { buildSync } from 'esbuild'
 import test from 'tape'
 import { deadlineMs } from '../support/deadline.js'
 import { freePort } from '../support/loopback.js'
-import { inThread } from '../support/thread.js'
-import { entries, manifest, pageOf, pages, readme, root } from './pages.js'
-import { scratchFolder } from '../support/scratch.js'
+import { manifest, pageOf, pages, readme, root } from './pages.js'
+import { createUserProject } from '../support/user-project.js'
 
 type End = { code: number; stdout: string; stderr: string }
 
@@ -64,30 +62,29 @@ connect('port')
 createNode({ host: 'a', listen: 4000 })
 `
 
-/** Makes a user's project in which the imports of pull-gossip resolve to the sources. */
+/** Saves the blocks in a user's project. The compiler's options are those that Node's type stripping needs. */
 function userFolder(): string {
-  const folder = scratchFolder()
+  const folder = createUserProject()
   const config = {
     extends: `${root}tsconfig.json`,
-    compilerOptions: { moduleDetection: 'force', paths: entries() },
-    include: ['*.ts']
+    compilerOptions: {
+      target: 'esnext',
+      lib: ['esnext'],
+      module: 'nodenext',
+      moduleResolution: 'nodenext',
+      erasableSyntaxOnly: true,
+      verbatimModuleSyntax: true
+    },
+    include: ['*.mts']
   }
-  symlinkSync(`${root}node_modules`, join(folder, 'node_modules'), 'junction')
-  writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
   writeFileSync(join(folder, 'tsconfig.json'), JSON.stringify(config))
-  writeFileSync(join(folder, 'planted.ts'), planted)
-  const files = programs.map((_, i) => join(folder, `block-${i}.ts`))
-  programs.forEach(({ text }, i) => writeFileSync(files[i] as string, text.replaceAll(':4000', `:${port}`)))
-  // CommonJS that requires parts of Node is loaded as it is.
-  const external = ['memory-level', 'ws']
-  buildSync({ entryPoints: files, outdir: folder, bundle: true, splitting: true, format: 'esm', platform: 'node', external })
+  writeFileSync(join(folder, 'planted.mts'), planted)
+  programs.forEach(({ text }, i) => writeFileSync(join(folder, `block-${i}.mts`), text.replace(/(?<=[:(])4000\b/g, String(port))))
   return folder
 }
 
 const port = await freePort()
 const folder = userFolder()
-// Examples write their files into the current folder.
-process.chdir(folder)
 
 /** Runs Node to its end, or to the deadline, which is a failure of its own. */
 function node(cwd: string, ...args: string[]): Promise<End> {
@@ -121,13 +118,13 @@ test('the code compiles as written by a user, and a wrong line beside it does no
     '--singleThreaded'
   )
   const complaints = stdout.trim().split('\n').filter((line) => /^\S/.test(line)).map((line) => line.replace(/: .*/, ''))
-  t.deepEqual(complaints, ['planted.ts(6,15)', 'planted.ts(7,20)', 'planted.ts(8,9)', 'planted.ts(9,25)'], stdout)
+  t.deepEqual(complaints, ['planted.mts(6,15)', 'planted.mts(7,20)', 'planted.mts(8,9)', 'planted.mts(9,25)'], stdout)
 })
 
 programs.forEach(({ text, heading }, i) => {
   test(`the code under "${heading}" prints what it says, and ends by itself`, async (t) => {
     const said = [...text.matchAll(/\/\/ prints: (.*)$/gm)].map(([, line = '']) => line)
-    const { code, out, err } = await inThread(join(folder, `block-${i}.js`))
+    const { code, stdout: out, stderr: err } = await node(folder, `block-${i}.mts`)
     t.equal(code, 0)
     t.equal(err, '')
     t.deepEqual(out.trimEnd().split('\n'), said)

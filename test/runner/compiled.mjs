@@ -50,9 +50,8 @@ export async function compile(root, place, tests) {
     define: { 'import.meta.url': 'sourceUrl' },
     plugins: [placed(tape)]
   })
-  // Examples name each other as they are run. Of errors a test loads a second copy.
-  const examples = readdirSync(join(root, 'example')).filter((path) => path.endsWith('.ts')).map((path) => join('example', path))
-  await build({ ...ours, entryPoints: [...examples, 'lib/base/errors.ts'], chunkNames: 'example/part-[hash]' })
+  // Of errors a test loads a second copy.
+  await build({ ...ours, entryPoints: ['example/from-blue-rings.ts', 'lib/base/errors.ts'], chunkNames: 'example/part-[hash]' })
   return folder
 }
 

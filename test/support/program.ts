@@ -2,7 +2,7 @@
  * Runs a program as a child process. Tests wait for its output or its exit, up to a deadline.
  */
 import { spawn, type ChildProcess } from 'node:child_process'
-import { join } from 'node:path'
+import { isAbsolute, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type Test } from 'tape'
 import { deadlineMs } from './deadline.js'
@@ -34,7 +34,8 @@ export class Program {
 
   constructor(t: Test, file: string, ...args: string[]) {
     const isExample = file.endsWith('.ts')
-    const runs = isExample ? argsOf(file) : file.endsWith('.js') ? [file] : ['--import', 'tsx', file]
+    // Only the sources of this repository need a compiler.
+    const runs = isExample && !isAbsolute(file) ? argsOf(file) : [file]
     // Examples get a stdin to write to. Commands get an empty one.
     this.child = spawn(process.execPath, [...runs, ...args], {
       cwd: root,
