@@ -69,15 +69,6 @@ export const tailMax = 20
 /** Peers in one view, those in doubt first. The same limit applies to other hosts. */
 export const hostsMax = 200
 
-/**
- * Hosts whose traffic is remembered after they disconnect, so that the counters of `/metrics` do
- * not fall. Each takes a few hundred bytes.
- */
-export const trafficHostsMax = 10_000
-
-/** Different refusal codes in the metrics of one peer, both directions together. */
-export const refusalCodesMax = 64
-
 /** Names in one answer. */
 export const rowsMax = 500
 

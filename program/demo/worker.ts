@@ -170,7 +170,7 @@ export class Worker {
   }
 
   private lag(): number {
-    return Math.max(0, ...this.store.peers().map((peer) => peer.lag))
+    return Math.max(0, ...this.store.peers().map(({ connected, lag }) => connected ? lag : 0))
   }
 
   private progress(): Progress {
@@ -283,8 +283,8 @@ function addTraffic(sum: Traffic | undefined, peer: PeerView): Traffic {
   return {
     peer: peer.host,
     connections: (sum?.connections ?? 0) + 1,
-    bytesIn: (sum?.bytesIn ?? 0) + peer.bytesIn,
-    bytesOut: (sum?.bytesOut ?? 0) + peer.bytesOut,
+    bytesIn: (sum?.bytesIn ?? 0) + (peer.bytesIn ?? 0),
+    bytesOut: (sum?.bytesOut ?? 0) + (peer.bytesOut ?? 0),
     changesIn: (sum?.changesIn ?? 0) + peer.changesIn,
     changesOut: (sum?.changesOut ?? 0) + peer.changesOut,
     duplicates: (sum?.duplicates ?? 0) + peer.duplicates

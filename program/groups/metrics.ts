@@ -1,10 +1,11 @@
 /**
  * Serves `/metrics` of a pub of groups. Only the largest rooms get series of their own.
  */
+import type { Add } from '../../lib/metrics/registry.js'
 import { roomSeriesMax } from '../common/limits.js'
 import type { Expiry } from '../host/certificates.js'
 import { atPath, type Route } from '../http/answer.js'
-import { one, scraperOf, type Add } from '../http/prometheus.js'
+import { scraperOf } from '../http/prometheus.js'
 import type { PubGroups } from './pub-groups.js'
 import type { InboundConnections } from './inbound.js'
 import { shortNameChars, type RoomState } from './response-types.js'
@@ -28,51 +29,45 @@ export function addMetrics(add: Add, groups: PubGroups, inbound: InboundConnecti
 
 function pubMetrics(add: Add, groups: PubGroups, inbound: InboundConnections): void {
   const { rooms, tickets, refused } = groups
-  add(
-    'writable',
-    '1 while writes are accepted, 0 while the journal cannot be written.',
-    [],
-    () => one(groups.fault === null ? 1 : 0)
-  )
-  add('tickets', 'Tickets of the file that is in use.', [], () => one(tickets.size))
+  add('writable', '1 while writes are accepted, 0 while the journal cannot be written.', () => groups.fault === null ? 1 : 0)
+  add('tickets', 'Tickets of the file that is in use.', () => tickets.size)
   add(
     'tickets_applied',
     '1 while the tickets file is in use, 0 while it is wrong or gone.',
-    [],
-    () => one(tickets.fault === null ? 1 : 0)
+    () => tickets.fault === null ? 1 : 0
   )
-  add('owners', 'People that have, or had, a token or a group.', [], () => one(groups.rules.ledger.ownerNames.size))
-  add('rooms_admitted', 'Rooms that were ever admitted, toward the limit admittedMax.', [], () => one(groups.rules.ledger.size))
-  add('requests_refused_total', 'Requests to admit, move or end a group that were refused, by reason.', ['reason'], () => {
+  add('owners', 'People that have, or had, a token or a group.', () => groups.rules.ledger.ownerNames.size)
+  add('rooms_admitted', 'Rooms that were ever admitted, toward the limit admittedMax.', () => groups.rules.ledger.size)
+  add('requests_refused_total', 'Requests to admit, move or end a group that were refused, by reason.', () => {
     return [...inbound.refusedRequests].map(([reason, value]) => ({ labels: { reason }, value }))
   })
-  add('peers', 'Peers that are connected.', [], () => one(rooms.streams.open.size))
-  add('peers_max', 'Connections that this server takes: the limit inboundMax.', [], () => one(inbound.peersMax))
-  add('links_refused_total', 'Inbound links that were refused, by the limit that was reached or the reason.', ['bound'], () => {
+  add('peers', 'Peers that are connected.', () => rooms.streams.open.size)
+  add('peers_max', 'Connections that this server takes: the limit inboundMax.', () => inbound.peersMax)
+  add('links_refused_total', 'Inbound links that were refused, by the limit that was reached or the reason.', () => {
     return [...inbound.refusals].map(([bound, value]) => ({ labels: { bound }, value }))
   })
-  add('rooms_refused_changes_total', 'Changes that rooms have refused, by code.', ['code'], () => {
+  add('rooms_refused_changes_total', 'Changes that rooms have refused, by code.', () => {
     return [...refused].map(([code, value]) => ({ labels: { code }, value }))
   })
-  add('rooms_loaded', 'Rooms in memory.', [], () => one(rooms.cache.size))
-  add('rooms_held_bytes', 'Bytes of memory that all loaded rooms use.', [], () => one(rooms.cache.bytes))
-  add('rooms_loads_total', 'Loads of rooms.', [], () => one(rooms.cache.counts.loads))
-  add('rooms_failures_total', 'Loads of rooms that have failed.', [], () => one(rooms.cache.counts.failures))
-  add('rooms_evictions_total', 'Rooms that left memory early, for lack of space.', [], () => one(rooms.cache.counts.evictions))
-  add('rooms_refusals_total', 'Rooms that peers have asked for in vain.', [], () => one(rooms.streams.refusals))
-  add('room_held_max_bytes', 'Bytes of memory that each room may take: the limit bytesMax.', [], () => one(groups.bytesMax))
+  add('rooms_loaded', 'Rooms in memory.', () => rooms.cache.size)
+  add('rooms_held_bytes', 'Bytes of memory that all loaded rooms use.', () => rooms.cache.bytes)
+  add('rooms_loads_total', 'Loads of rooms.', () => rooms.cache.counts.loads)
+  add('rooms_failures_total', 'Loads of rooms that have failed.', () => rooms.cache.counts.failures)
+  add('rooms_evictions_total', 'Rooms that left memory early, for lack of space.', () => rooms.cache.counts.evictions)
+  add('rooms_refusals_total', 'Rooms that peers have asked for in vain.', () => rooms.streams.refusals)
+  add('room_held_max_bytes', 'Bytes of memory that each room may take: the limit bytesMax.', () => groups.bytesMax)
 }
 
 function roomMetrics(add: Add, groups: PubGroups): void {
   const total = (name: string, help: string, key: keyof Totals): void => {
-    add(name, help, [], async () => one((await groups.survey()).totals[key]))
+    add(name, help, async () => (await groups.survey()).totals[key])
   }
   total('rooms', 'Rooms with a ticket, or on the disk.', 'rooms')
   total('rooms_without_ticket', 'Rooms that are on the disk, but neither admitted nor in the tickets file.', 'withoutTicket')
   total('rooms_full', 'Rooms with a ticket that refuse writes for lack of space.', 'fullServed')
   total('rooms_disk_bytes', 'Bytes of the files of all rooms.', 'diskBytes')
   const each = (name: string, help: string, value: (room: RoomState) => number | null): void => {
-    add(name, `${help} Only the ${roomSeriesMax} largest rooms are listed.`, ['room'], async () => {
+    add(name, `${help} Only the ${roomSeriesMax} largest rooms are listed.`, async () => {
       return (await groups.survey()).rooms.slice(0, roomSeriesMax).flatMap((room) => {
         const reading = value(groups.stateOf(room.name, room.diskBytes))
         return reading === null ? [] : [{ labels: { room: room.name }, value: reading }]

@@ -2,20 +2,15 @@
  * Writes metrics in the text format of Prometheus, with those that every host has.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import type { Registry } from 'prom-client'
+import type { Registry } from '@prometheus-io/client'
+import { adderTo, type Add } from '../../lib/metrics/registry.js'
 import { version } from '../common/version.js'
 import type { Expiry } from '../host/certificates.js'
 
-/** One sample of a metric. */
-type Reading = { labels: Record<string, string>; value: number }
-
-/** The default metrics of prom-client, and ours. */
+/** The default metrics of the client library, and ours. */
 type Registries = { ofProcess: Registry; registry: Registry }
 
-/** Adds one metric. */
-export type Add = (name: string, help: string, labelNames: readonly string[], read: () => Reading[] | Promise<Reading[]>) => void
-
-/** Returns a function that answers a scrape. The first scrape loads prom-client, and calls `define`. */
+/** Returns a function that answers a scrape. The first scrape loads the client library, and calls `define`. */
 export function scraperOf(
   host: string,
   expiry: () => Expiry | null,
@@ -23,23 +18,16 @@ export function scraperOf(
 ): () => Promise<{ type: string; text: string }> {
   let made: Promise<Registries> | null = null
   const make = async (): Promise<Registries> => {
-    const { collectDefaultMetrics, Gauge, Registry } = await import('prom-client')
+    const { collectDefaultMetrics, Registry } = await import('@prometheus-io/client')
     const registry = new Registry()
-    const add = adder(registry, Gauge)
-    registry.setDefaultLabels({ host })
+    const add = adderTo(registry, { host }).add
     const ofProcess = new Registry()
     ofProcess.setDefaultLabels({ host })
     collectDefaultMetrics({ register: ofProcess })
-    add('info', 'Always 1; the label says which version runs.', ['version'], () => [{ labels: { version }, value: 1 }])
-    // Without a label, prom-client would report 0 when there is no certificate.
-    add(
-      'certificate_expires_seconds',
-      'When the first certificate of this host expires, in seconds since 1970.',
-      ['file'],
-      () => {
-        return [expiry() ?? []].flat().map(({ file, at }) => ({ labels: { file }, value: at / 1_000 }))
-      }
-    )
+    add('info', 'Always 1; the label says which version runs.', () => [{ labels: { version }, value: 1 }])
+    add('certificate_expires_seconds', 'When the first certificate of this host expires, in seconds since 1970.', () => {
+      return [expiry() ?? []].flat().map(({ file, at }) => ({ labels: { file }, value: at / 1_000 }))
+    })
     define(add)
     return { ofProcess, registry }
   }
@@ -56,28 +44,7 @@ export function scraperOf(
       texts.push(await ofProcess.getSingleMetricAsString(name))
     }
     texts.push(await registry.metrics())
-    // Before the first sample, prom-client writes "Nan", or the largest int64 as the minimum.
+    // Before the first sample, the client library writes "Nan", or the largest int64 as the minimum.
     return { type: registry.contentType, text: texts.join('\n\n').replace(/ (?:Nan|9223372036\.\d+)$/gm, ' NaN') }
   }
 }
-
-/** A prom-client counter cannot be set. So a `_total` metric is a gauge with its type changed. */
-function adder(registry: Registry, Gauge: typeof import('prom-client').Gauge): Add {
-  return (name, help, labelNames, read) => {
-    const metric = new Gauge({
-      name: `pull_gossip_${name}`,
-      help,
-      labelNames: [...labelNames],
-      registers: [registry],
-      async collect() {
-        const readings = await read()
-        this.reset()
-        // Readings with the same labels add up.
-        for (const { labels, value } of readings) this.inc(labels, value)
-      }
-    })
-    if (name.endsWith('_total')) (metric as unknown as { type: string }).type = 'counter'
-  }
-}
-
-export const one = (value: number): Reading[] => [{ labels: {}, value }]

@@ -35,7 +35,8 @@ function stateOf(peer: DemoPeer): LinkState {
 
 function lineOf(a: string, peer: DemoPeer): Line {
   const { host, lag, rttMs, changesIn, changesOut, bytesIn, bytesOut } = peer
-  return { a, b: host, state: stateOf(peer), lag, rttMs, changesOut, changesIn, bytes: bytesIn + bytesOut, cuttable: false }
+  const bytes = (bytesIn ?? 0) + (bytesOut ?? 0)
+  return { a, b: host, state: stateOf(peer), lag, rttMs, changesOut, changesIn, bytes, cuttable: false }
 }
 
 /** The network as one host knows it: the members, other writers, its own links and its peers' links. */

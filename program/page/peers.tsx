@@ -44,7 +44,7 @@ const columns: [string, (peer: Peer) => string][] = [
   ['lag', ({ lag }) => short(lag)],
   ['round trip', ({ rttMs }) => (rttMs === null ? '–' : `${rttMs.toFixed(1)} ms`)],
   ['changes in / out', ({ changesIn, changesOut }) => `${short(changesIn)} / ${short(changesOut)}`],
-  ['bytes in / out', ({ bytesIn, bytesOut }) => `${short(bytesIn)} / ${short(bytesOut)}`],
+  ['bytes in / out', ({ bytesIn, bytesOut }) => `${short(bytesIn ?? 0)} / ${short(bytesOut ?? 0)}`],
   ['duplicates', ({ duplicates }) => (duplicates === 0 ? '–' : short(duplicates))],
   ['refused', refusedBy],
   ['address', ({ uri }) => uri ?? '–']

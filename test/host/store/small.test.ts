@@ -169,7 +169,7 @@ test('sends an empty page 120 bytes for each author, as docs/guide/offline.md sa
   there.sink(doubleline.parse()(doubleline.stringify()(here.source)))
   here.sink(doubleline.parse()(doubleline.stringify()(there.source)))
   await new Promise((resolve) => hub.once('sync', resolve))
-  const [{ bytesIn, bytesOut } = { bytesIn: 0, bytesOut: 0 }] = page.peers()
+  const [bytesIn, bytesOut] = [page.peers()[0]?.bytesIn ?? NaN, page.peers()[0]?.bytesOut ?? NaN]
   t.deepEqual(
     [page.counter('calls').value, bytesIn > 110 * authors && bytesIn < 122 * authors, bytesOut < 100 * authors],
     [authors, true, true],

@@ -298,7 +298,7 @@ test('shows the same numbers at both ends in statistics and peers', (t) => {
   t.deepEqual([theirs.sentChanges, theirs.recvChanges, theirs.cells, theirs.authors, theirs.peers], [3, 7, 10, 2, 1])
   t.equal(ours.sent, theirs.recv)
   t.equal(theirs.sent, ours.recv)
-  t.deepEqual([ours.duplicates, ours.refused, ours.sentBytes, ours.recvBytes], [0, 0, 0, 0])
+  t.deepEqual([ours.duplicates, ours.refused, ours.sentBytes, ours.recvBytes], [0, 0, null, null])
   const [peer] = a.peers() as [PeerView]
   t.deepEqual(
     { ...peer },
@@ -313,8 +313,8 @@ test('shows the same numbers at both ends in statistics and peers', (t) => {
       differs: 0,
       changesIn: 3,
       changesOut: 7,
-      bytesIn: 0,
-      bytesOut: 0,
+      bytesIn: null,
+      bytesOut: null,
       duplicates: 0,
       paced: 0,
       refused: {},

@@ -63,7 +63,7 @@ function report(): Report {
     host,
     holding: holdingOf(store),
     traffic: {
-      bytesOut: sentBytes,
+      bytesOut: sentBytes ?? 0,
       changesIn: recvChanges,
       duplicates,
       refused,
