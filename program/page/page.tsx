@@ -198,8 +198,8 @@ function Rates({ view: { statistics, names, host } }: { view: View }): JSX.Eleme
     <section class="panel rates" aria-label="Rates">
       <Rate label="changes in /s" name={`${host} in`} value={statistics.recvChanges} shown={short} />
       <Rate label="changes out /s" name={`${host} out`} value={statistics.sentChanges} shown={short} />
-      <Rate label="bytes in /s" name={`${host} bytes in`} value={statistics.recvBytes} shown={short} />
-      <Rate label="bytes out /s" name={`${host} bytes out`} value={statistics.sentBytes} shown={short} />
+      <Rate label="bytes in /s" name={`${host} bytes in`} value={statistics.recvBytes ?? 0} shown={short} />
+      <Rate label="bytes out /s" name={`${host} bytes out`} value={statistics.sentBytes ?? 0} shown={short} />
       <div class="rate">
         <span class="label">names</span>
         <b>{names.toLocaleString('en')}</b>

@@ -1,17 +1,15 @@
 /**
  * Tests the shared list of example/lists: with a browser for each user, in several tabs, and while the server is down.
  */
-import { symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { build } from 'esbuild'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import { profileOf } from '../../support/browser.js'
-import { holds, root, skip } from '../../support/chromium.js'
+import { holds, skip } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
 import { freePort } from '../../support/loopback.js'
 import { Program } from '../../support/program.js'
+import { projectWithExamples } from '../../support/user-project.js'
 import { scratchFolder } from '../../support/scratch.js'
 
 /** What the page shows: an `x` and the text of each item. */
@@ -42,20 +40,7 @@ async function visit(t: Test, at: string, user: string, isFull = false): Promise
   return page
 }
 
-/** The example's server, compiled once. tsx would take seconds at each start. */
-const compiled = join(scratchFolder(), 'server.js')
-const source = join(root, 'example/lists/server.mts')
-await build({
-  entryPoints: [source],
-  outfile: compiled,
-  bundle: true,
-  platform: 'node',
-  format: 'esm',
-  packages: 'external',
-  define: { 'import.meta.url': JSON.stringify(pathToFileURL(source).href) }
-})
-writeFileSync(join(compiled, '../package.json'), '{ "type": "module" }')
-symlinkSync(join(root, 'node_modules'), join(compiled, '../node_modules'), 'junction')
+const serverFile = join(projectWithExamples('lists'), 'lists/server.mts')
 
 /** A site that can be started. */
 async function opened(t: Test): Promise<{ at: string; start: () => Promise<Program> }> {
@@ -64,7 +49,7 @@ async function opened(t: Test): Promise<{ at: string; start: () => Promise<Progr
   return {
     at: `http://127.0.0.1:${port}`,
     async start() {
-      const server = new Program(t, compiled, String(port), join(folder, 'journal'))
+      const server = new Program(t, serverFile, String(port), join(folder, 'journal'))
       await server.says(/^open http/m)
       return server
     }
