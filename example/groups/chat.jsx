@@ -5,11 +5,12 @@ import { useValue } from 'pull-gossip/react'
 import { presence, records } from 'pull-gossip/records'
 import { useEffect, useState } from 'react'
 import { useOldMessages } from './upgrade-rows.jsx'
-import { Form, textOf } from './widgets.jsx'
+import { ask, Form, tell, textOf } from './widgets.jsx'
 
 const pageSize = 50
 
-export function Chat({ store, user, isGone }) {
+export function Chat({ groups, store, user, group: { id, state, ticket, isOwner } }) {
+  const isGone = state === 'gone'
   const [count, setCount] = useState(pageSize)
   const [isTyping, setTyping] = useState(false)
   const messages = records(store, 'message/')
@@ -18,10 +19,21 @@ export function Chat({ store, user, isGone }) {
     setTyping(false)
     messages.insert({ by: user, text })
   }
+  const clear = async () => {
+    if (!await ask('Clear the chat?', 'All messages are deleted, for everybody.', 'Clear')) return
+    // The store of the render may have closed during the question.
+    const store = await groups.open(id)
+    await Promise.all(['message/', 'chat/'].map((prefix) => store.deleteAll({ prefix }))).finally(() => store.close())
+  }
   return (
     <section className="card" aria-label="Chat">
-      <h3>Chat</h3>
-      {!isGone && <Online store={store} user={user} isTyping={isTyping} />}
+      <header>
+        <h3>Chat</h3>
+        {isOwner && !isGone && rows.length > 0 && (
+          <button className="quiet" onClick={() => clear().catch(tell)}>Clear the chat</button>
+        )}
+      </header>
+      {!isGone && <Online store={store} ticket={ticket} user={user} isTyping={isTyping} />}
       <div className="chat" role="log" aria-label="Messages" tabIndex={0}>
         <ul data-empty="No messages yet.">
           {rows.slice(0, count).reverse().map(({ id, by, text }) => (
@@ -33,14 +45,15 @@ export function Chat({ store, user, isGone }) {
         {rows.length > count && <button className="quiet" onClick={() => setCount(count + pageSize)}>Show earlier</button>}
       </div>
       <fieldset disabled={isGone} onInput={({ target }) => setTyping(target.value !== '')} onBlur={() => setTyping(false)}>
-        <Form label="Message" button="Send" maxLength={1000} onText={send} />
+        <Form label="Message" button="Send" onText={send} />
       </fieldset>
     </section>
   )
 }
 
-function Online({ store, user, isTyping }) {
-  const online = presence(store, 'here/')
+function Online({ store, ticket, user, isTyping }) {
+  // Each link has its own ticket. So the dot of a removed member goes immediately, and not when it expires.
+  const online = presence(store, `here/${ticket.slice(-8)}/`)
   useEffect(() => online.here({ name: user, isTyping }), [online, user, isTyping])
   // Each device of a person has an entry.
   const others = useValue(online).map(([, who]) => who).filter((who) => who?.name !== user)

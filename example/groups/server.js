@@ -16,7 +16,7 @@ import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
 import { WebSocketServer } from 'ws'
 import { boxesOf, ownerOf, pub, serve } from './pub.js'
-import { claim } from './upgrade-pub.js'
+import { claim, isOwnerless } from './upgrade-pub.js'
 
 const [port = '8080', address = '127.0.0.1'] = process.argv.slice(2)
 
@@ -53,6 +53,7 @@ async function answer(request) {
   const { method, url, headers: { ticket } } = request
   const [path] = url.split('?')
   if (method === 'GET' && path === '/boxes') return json(await boxesOf(ticket))
+  if (method === 'GET' && path === '/ownerless') return json(await isOwnerless(pub, ticket))
   if (method === 'PUT' && path === '/owner') return json(await claim(pub, ticket, ownerOf(request)))
   return files.get(path) ?? { status: 404, body: 'Not found.' }
 }

@@ -3,6 +3,7 @@
  */
 import { useValue } from 'pull-gossip/react'
 import { records } from 'pull-gossip/records'
+import { useState } from 'react'
 import { OldItems } from './upgrade-rows.jsx'
 import { attempt, DeleteButton, Form, textOf } from './widgets.jsx'
 
@@ -17,7 +18,7 @@ export function Todos({ store, state }) {
           <OldItems store={store} todos={todos} state={state} />
           {rows.map((row, index) => <Todo key={row.id} todos={todos} rows={rows} index={index} />)}
         </ul>
-        <Form label="New item" button="Add" maxLength={80} onText={(title) => todos.insert({ title, done: false })} />
+        <Form label="New item" button="Add" onText={(title) => todos.insert({ title, done: false })} />
       </fieldset>
     </section>
   )
@@ -26,6 +27,8 @@ export function Todos({ store, state }) {
 function Todo({ todos, rows, index }) {
   const { id, done } = rows[index]
   const title = textOf(rows[index].title)
+  // While the field has the focus, it shows only what this user types. Otherwise two people's keystrokes would mix.
+  const [draft, setDraft] = useState(null)
   const update = (fields) => attempt(() => todos.update(id, fields))
   const moveBefore = (row) => attempt(() => todos.move(id, { before: row?.id }))
   return (
@@ -40,9 +43,13 @@ function Todo({ todos, rows, index }) {
         aria-label={`Item ${index + 1}`}
         dir="auto"
         rows={1}
-        maxLength={80}
-        value={title}
-        onChange={({ target }) => update({ title: target.value })}
+        value={draft ?? title}
+        onFocus={() => setDraft(title)}
+        onBlur={() => setDraft(null)}
+        onChange={({ target }) => {
+          setDraft(target.value)
+          update({ title: target.value })
+        }}
         onKeyDown={(event) => event.key === 'Enter' && event.preventDefault()}
       />
       <button aria-label={`Move up ${title}`} aria-disabled={index === 0} onClick={() => moveBefore(rows[index - 1] ?? rows[0])}>

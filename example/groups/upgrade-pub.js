@@ -24,11 +24,14 @@ export async function endMovedGroups(pub) {
   }
 }
 
+export async function isOwnerless(pub, ticket) {
+  const room = await roomOf(ticket)
+  return Boolean(tickets.get(room)) && !(await pub.owners()).some((one) => one.rooms.includes(room))
+}
+
 /** Any member could move such a group. The first that wants to becomes its owner. */
 export async function claim(pub, ticket, owner) {
-  const room = await roomOf(ticket)
-  const hasOwner = (await pub.owners()).some((one) => one.rooms.includes(room))
-  if (tickets.get(room) && !hasOwner) await assign(pub, room, owner)
+  if (await isOwnerless(pub, ticket)) await assign(pub, await roomOf(ticket), owner)
 }
 
 /** Resolves with false if the room is retired. */

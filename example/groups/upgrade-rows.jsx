@@ -4,8 +4,8 @@
  * That page kept the items in a set, and each message in a register.
  */
 import { useValue } from 'pull-gossip/react'
-import { useEffect } from 'react'
-import { attempt, DeleteButton } from './widgets.jsx'
+import { useEffect, useState } from 'react'
+import { askPub, attempt, DeleteButton, tell } from './widgets.jsx'
 
 const sorted = (items) => [...items].sort((a, b) => a.localeCompare(b))
 
@@ -35,4 +35,12 @@ function convert(list, todos) {
 export function useOldMessages(store) {
   const { rows } = useValue(store.query({ prefix: 'chat/', kind: 'register', descending: true, limit: 200 }))
   return rows.map(({ name, value }) => ({ id: name, by: value?.by, text: value?.text }))
+}
+
+/** The groups of 0.5.0 lack an owner: see upgrade-pub.js. */
+export function OldOwner({ ticket }) {
+  const [isOwnerless, setOwnerless] = useState(false)
+  useEffect(() => void askPub('GET', '/ownerless', ticket).then(setOwnerless, () => {}), [ticket])
+  const claim = () => askPub('PUT', `/owner?key=${localStorage.getItem('key')}`, ticket).then(() => setOwnerless(false), tell)
+  return isOwnerless && <button onClick={claim}>Become the owner</button>
 }

@@ -1,6 +1,14 @@
 /**
- * Provides a form of one field, a row's delete button, and the page's dialog.
+ * Provides a form of one field, a row's delete button, the page's dialog, and other small parts.
  */
+import { useState } from 'react'
+
+// After a click, another button may be under the pointer, such as the next row's ×. So a double click counts once.
+addEventListener('click', (event) => {
+  if (event.detail < 2 || !event.target.closest('button')) return
+  event.preventDefault()
+  event.stopPropagation()
+}, { capture: true })
 
 /** Passes the entered text to `onText`. If that fails, the text is put back. */
 export function Form({ label, button, onText, ...field }) {
@@ -33,6 +41,33 @@ export function DeleteButton({ title, onDelete }) {
   return <button aria-label={`Delete ${title}`} onClick={click}>×</button>
 }
 
+export function Invitation({ link }) {
+  const [isCopied, setCopied] = useState(false)
+  const copy = () => navigator.clipboard.writeText(link).then(() => setCopied(true), tell)
+  return (
+    <div className="row">
+      <input aria-label="Invitation" readOnly value={link} onFocus={({ target }) => target.select()} />
+      <button className="primary" onClick={copy} onBlur={() => setCopied(false)}>{isCopied ? 'Copied' : 'Copy'}</button>
+    </div>
+  )
+}
+
+export function useStored(key) {
+  const [value, setValue] = useState(() => localStorage.getItem(key))
+  const store = (next) => {
+    localStorage.setItem(key, next)
+    setValue(next)
+  }
+  return [value, store]
+}
+
+export async function askPub(method, path, ticket) {
+  const response = await fetch(path, { method, headers: { ticket }, signal: AbortSignal.timeout(10_000) }).catch(() => null)
+  if (response === null) throw new Error(noAnswer)
+  if (!response.ok) throw new Error(await response.text())
+  return response.json()
+}
+
 /** Resolves with whether the user has pressed the button `yes`. */
 export function ask(title, text, yes) {
   const dialog = document.body.appendChild(document.querySelector('template').content.firstElementChild.cloneNode(true))
@@ -52,7 +87,14 @@ export function ask(title, text, yes) {
 /** Any member can write any value. One that broke the page would outlast that member's removal. */
 export const textOf = (value) => (typeof value === 'string' ? value : JSON.stringify(value) ?? '')
 
-export const sentenceOf = (error) => error.message.replace(/^ERR_\w+: (.)/, (_, first) => first.toUpperCase())
+const noAnswer = 'The pub does not answer. Try again when you are online.'
+
+export function sentenceOf({ code, cause, message }) {
+  if (code === 'ERR_TIMEOUT') return noAnswer
+  if (code === 'ERR_RIGHT' && cause === 'moved')
+    return 'You are no longer a member, because the owner has made a new link. If you were meant to stay, ask for that link.'
+  return message.replace(/^ERR_\w+: (.)/, (_, first) => first.toUpperCase())
+}
 
 export const tell = (error) => void ask('That did not work', sentenceOf(error))
 

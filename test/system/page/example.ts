@@ -26,6 +26,8 @@ export type Example = {
   log: () => string
   /** Acts like Ctrl-C, unless it gets another signal. */
   stop: (signal?: NodeJS.Signals) => Promise<void>
+  /** Freezes the server, whose connections stay open. Returns a function that lets it go on. */
+  freeze: () => () => void
 }
 
 /** Copies the example and the package once. Links the other dependencies, so that no registry is needed. */
@@ -55,13 +57,19 @@ export async function startExample(
   let [text, isOver] = ['', false]
   for (const stream of [npm.stdout, npm.stderr]) stream.on('data', (chunk) => (text += String(chunk)))
   const ended = once(npm, 'close').then(() => (isOver = true))
+  const send = (signal: NodeJS.Signals): void => void (isOver || process.kill(-(npm.pid as number), signal))
   const stop = async (signal: NodeJS.Signals = 'SIGINT'): Promise<void> => {
-    if (!isOver) process.kill(-(npm.pid as number), signal)
+    send('SIGCONT')
+    send(signal)
     await inTime('the example had stopped', ended)
+  }
+  const freeze = (): () => void => {
+    send('SIGSTOP')
+    return () => send('SIGCONT')
   }
   t.teardown(() => stop())
   await until('the example had started', () => isOver || /^open .*\n/m.test(text))
   const [, url] = /^open (.*)/m.exec(text) ?? []
   if (url === undefined) throw new Error(`the example did not start:\n${text}`)
-  return { url, folder, log: () => text, stop }
+  return { url, folder, log: () => text, stop, freeze }
 }

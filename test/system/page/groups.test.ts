@@ -3,24 +3,20 @@
  * `npm start` runs a copy of it with the packed package.
  */
 import { createDecipheriv, createHash, hkdfSync } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import { createPub } from '../../../lib/entries/pub.js'
 import { createGroups } from '../../../lib/entries/groups.js'
 import { records } from '../../../lib/entries/records.js'
-import { root, skip as noChromium, writesEnd } from '../../support/chromium.js'
+import { writesEnd } from '../../support/chromium.js'
 import { deadlineMs, until } from '../../support/deadline.js'
-import { lack } from '../../support/lack.js'
 import { dumpOf, dumpsOf, restoreFolder } from '../dumps/dumps.js'
 import type { Site } from '../dumps/examples.js'
 import { installed, startExample, type Example } from './example.js'
-import { enter, linkOf, lists, press, says, texts } from './groups-example.js'
+import { enter, linkOf, lists, pictures, press, says, skip, texts } from './groups-example.js'
 import { expectOutage, opened, picture } from './opened.js'
-
-const hasReact = existsSync(join(root, 'test/system/runtimes/node_modules/react-dom'))
-const skip = noChromium || lack(hasReact ? null : 'React is not installed: npm ci --prefix test/system/runtimes')
 
 const secretOf = (link: string): string => /secret1-[\w-]+/.exec(link)?.[0] ?? ''
 
@@ -57,18 +53,6 @@ function boxOf(page: Page, link: string, text: string): Promise<string> {
   }
   const shown = page.locator('td:last-child')
   return until(`the panel showed the box of "${text}"`, async () => (await shown.allTextContents()).find(hasText) ?? null)
-}
-
-/** Saves a wide and a narrow picture, and returns whether the page fits the narrow one. */
-async function pictures(page: Page, name: string): Promise<boolean> {
-  await picture(page, name)
-  await page.setViewportSize({ width: 360, height: 740 })
-  await picture(page, `${name}-360`)
-  const isFitting = await page.evaluate(
-    `[...document.querySelectorAll('html, .row')].every((one) => one.scrollWidth <= one.clientWidth)`
-  )
-  await page.setViewportSize({ width: 1240, height: 1000 })
-  return isFitting === true
 }
 
 /** Begins and ends with the items `milk` and `markup`. */
@@ -312,6 +296,7 @@ test('opens all that the page and the pub of 0.5.0 have stored', { skip }, async
   await lists(eve, milk)
   const bob = await person(t, 'Bob Jones', `${origin}/${dump.invitation}`, [])
   for (const page of [ann, bob]) await lists(page, milk, unsent)
+  await press(ann, 'Become the owner')
   await press(ann, 'Remove a member')
   await press(ann, 'Make a new link')
   await says(ann, 'The group has a new link')

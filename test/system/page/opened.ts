@@ -4,7 +4,7 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { Page } from 'playwright-core'
+import type { Locator, Page } from 'playwright-core'
 import type { Test } from 'tape'
 import { profileOf } from '../../support/browser.js'
 import { countWrites } from '../../support/chromium.js'
@@ -52,6 +52,15 @@ export async function opened(t: Test, url: string, stored?: Stored): Promise<Pag
 export async function picture(page: Page, name: string): Promise<void> {
   mkdirSync(pictures, { recursive: true })
   await page.screenshot({ path: join(pictures, `${name}.png`), fullPage: true })
+}
+
+/** Double-clicks as a person does: the page has time to change between the clicks, and the pointer stays. */
+export async function doubleClick(target: Locator, betweenClicks: () => Promise<unknown>): Promise<void> {
+  const { mouse } = target.page()
+  await target.click()
+  await betweenClicks()
+  await mouse.down({ clickCount: 2 })
+  await mouse.up({ clickCount: 2 })
 }
 
 /** Waits until the page shows its host in the given state. */

@@ -1,0 +1,56 @@
+/**
+ * Gives a group a new link, shows the progress, and then asks the owner to send the link.
+ */
+import { useValue } from 'pull-gossip/react'
+import { useEffect, useState } from 'react'
+import { ask, Invitation, tell, useStored } from './widgets.jsx'
+
+/** The work would go on after a timeout, so the page waits as long as it can. */
+const timeoutMs = 2 ** 31 - 1
+const whatIsFreed = 'This frees the space of what was deleted. The list and the chat stay, so clear a long chat first.'
+
+/** Returns a function for each reason to make a new link, and the notice to render. */
+export function useNewLink(groups, show) {
+  const all = useValue(groups.list)
+  const [running, setRunning] = useState(0)
+  // The work also outlasts a reload. So the page finds a new link by comparing with the tickets from before.
+  const [before, setBefore] = useStored('tickets')
+  const fresh = before && all.find(({ isOwner, ticket }) => isOwner && !before.includes(ticket))
+  useEffect(() => void (fresh && show(fresh.id)), [fresh?.id])
+
+  async function relink(title, text, replace) {
+    if (!await ask(title, `${text} The old link stops working.`, 'Make a new link')) return
+    setBefore(before || groups.list.value.map(({ ticket }) => ticket).join())
+    setRunning((count) => count + 1)
+    await replace().catch((error) => {
+      setBefore(before ?? '')
+      tell(error)
+    })
+    setRunning((count) => count - 1)
+  }
+
+  return {
+    move: (id) => relink('Remove a member?', 'Only those who get the new link stay.', () => groups.move(id, { timeoutMs })),
+    renew: (id) => relink('Free space?', whatIsFreed, () => groups.renew(id, { timeoutMs, discard: true })),
+    notice: running > 0 ? <Waiting /> : fresh && <Ready link={fresh.link} onDone={() => setBefore('')} />
+  }
+}
+
+const Waiting = () => (
+  <div role="alert" className="toast card">
+    <p>
+      <b>Making a new link…</b> Keep this page open until the pub has answered.
+    </p>
+    <progress />
+  </div>
+)
+
+const Ready = ({ link, onDone }) => (
+  <div role="alert" className="toast card">
+    <p>
+      <b>The group has a new link.</b> Send it to all who stay.
+    </p>
+    <Invitation link={link} />
+    <button onClick={onDone}>OK</button>
+  </div>
+)

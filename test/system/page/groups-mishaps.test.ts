@@ -1,0 +1,193 @@
+/**
+ * Tests example/groups in a headless Chromium with hasty members, a pub that stops or freezes, and a shared device.
+ */
+import type { Page } from 'playwright-core'
+import test, { type Test } from 'tape'
+import { writesEnd } from '../../support/chromium.js'
+import { until } from '../../support/deadline.js'
+import { startExample } from './example.js'
+import { enter, linkOf, lists, pictures, press, says, skip, texts } from './groups-example.js'
+import { doubleClick, expectOutage, opened } from './opened.js'
+
+const { title, hello } = texts
+
+async function join(t: Test, name: string, link: string): Promise<Page> {
+  const page = await opened(t, new URL(link).origin)
+  await enter(page, 'Your name', name)
+  await page.goto(link)
+  return page
+}
+
+/** Returns the owner of a new group, who has written a message and the item "Map", and a member who has got both. */
+async function pair(t: Test, url: string): Promise<[Page, Page]> {
+  const ann = await opened(t, url)
+  // The page's time runs as usual, until a test skips some.
+  await ann.clock.install()
+  await ann.reload()
+  await enter(ann, 'Your name', 'Ann')
+  await enter(ann, 'New group', title)
+  await enter(ann, 'Message', hello)
+  await enter(ann, 'New item', 'Map')
+  await says(ann, 'In sync')
+  const bob = await join(t, 'Bob', await linkOf(ann))
+  await lists(bob, 'Map')
+  await says(bob, hello)
+  return [ann, bob]
+}
+
+const buttonsOf = (page: Page): Promise<string[]> =>
+  page.getByRole('region', { name: 'Members' }).getByRole('button').allTextContents()
+
+const confirm = (page: Page, name: string): Promise<void> => page.getByRole('dialog').getByRole('button', { name }).click()
+
+/** Resolves once `to` has all that `from` has written. */
+async function caughtUp(from: Page, to: Page): Promise<void> {
+  const text = crypto.randomUUID()
+  await enter(from, 'Message', text)
+  await says(to, text)
+}
+
+test('deletes one item at a double click, and cuts no pasted text', { skip }, async (t) => {
+  const [ann, bob] = await pair(t, (await startExample(t, 'groups')).url)
+  await enter(ann, 'New item', 'Tent')
+  await doubleClick(ann.getByRole('button', { name: 'Delete Map' }), () => lists(ann, 'Tent'))
+  await caughtUp(ann, bob)
+  t.equal(await bob.getByRole('checkbox', { name: 'Tent' }).count(), 1)
+
+  const long = 'A long text. '.repeat(100).trim()
+  for (const name of ['New item', 'Message']) {
+    await ann.getByRole('textbox', { name }).focus()
+    await ann.keyboard.insertText(long)
+    await ann.keyboard.press('Enter')
+  }
+  await caughtUp(ann, bob)
+  t.equal(await bob.getByText(long).count(), 2)
+  await enter(ann, 'Message', 'x'.repeat(2_000_000))
+  await says(ann, 'That did not work')
+  await press(ann, 'OK')
+  t.equal((await ann.getByRole('textbox', { name: 'Message' }).inputValue()).length, 2_000_000, 'a refused text stays')
+})
+
+test("keeps one person's text when two type in the same item", { skip }, async (t) => {
+  const [ann, bob] = await pair(t, (await startExample(t, 'groups')).url)
+  const item = (page: Page) => page.getByRole('textbox', { name: 'Item 1' })
+  for (const page of [ann, bob]) await item(page).press('End')
+  // The checkbox is named after the stored text.
+  for (
+    const [page, keys, other] of [[ann, ' a', bob], [bob, ' of', ann], [ann, 'nd compass', bob], [bob, ' Norway', ann]] as const
+  ) {
+    await page.keyboard.type(keys)
+    await other.getByRole('checkbox', { name: await item(page).inputValue(), exact: true }).waitFor()
+  }
+  for (const page of [ann, bob]) {
+    await item(page).blur()
+    t.equal(await item(page).inputValue(), 'Map of Norway')
+  }
+})
+
+test('keeps the chat when the owner frees space while the pub is stopped', { skip }, async (t) => {
+  const first = await startExample(t, 'groups')
+  const [ann, bob] = await pair(t, first.url)
+  expectOutage(ann, bob)
+  await first.stop()
+  await says(ann, 'Offline')
+  await press(ann, 'Free space')
+  await press(ann, 'Make a new link')
+  await says(ann, 'Making a new link')
+  await startExample(t, 'groups', new URL(first.url).port)
+  for (const page of [ann, bob]) await page.evaluate(`dispatchEvent(new Event('online'))`)
+  await says(ann, 'The group has a new link')
+  await press(ann, 'OK')
+  const eve = await join(t, 'Eve', await linkOf(ann))
+  await says(eve, hello)
+  await says(bob, 'This group is gone')
+  t.equal(await bob.getByText(hello).count(), 1, 'the old group has the chat too')
+
+  await press(ann, 'Clear the chat')
+  await confirm(ann, 'Clear')
+  await eve.getByText(hello).waitFor({ state: 'detached' })
+  await lists(eve, 'Map')
+})
+
+for (const isReloaded of [false, true]) {
+  test(`asks to send the new link when a frozen pub goes on${isReloaded ? ' after a reload' : ''}`, { skip }, async (t) => {
+    const { url, freeze } = await startExample(t, 'groups')
+    const [ann] = await pair(t, url)
+    const link = await linkOf(ann)
+    await ann.evaluate('navigator.serviceWorker.ready')
+    expectOutage(ann)
+    const resume = freeze()
+    await press(ann, 'Remove a member')
+    await press(ann, 'Make a new link')
+    await says(ann, 'Making a new link')
+    await says(ann, 'Syncing…')
+    await writesEnd(ann)
+    if (isReloaded) await ann.reload()
+    else await ann.clock.fastForward(45_000)
+    await lists(ann, 'Map')
+    t.equal(await ann.getByRole('dialog').count(), 0, 'the page reports neither a failure nor a success')
+    if (!isReloaded) t.ok(await pictures(ann, 'groups-relinking'), 'the page fits 360 px')
+    resume()
+    await ann.evaluate(`dispatchEvent(new Event('online'))`)
+    await says(ann, 'Send it to all who stay')
+    if (isReloaded) t.ok(await pictures(ann, 'groups-new-link'), 'the page fits 360 px')
+    await press(ann, 'OK')
+    t.notEqual(await linkOf(ann), link)
+    await lists(await join(t, 'Eve', await linkOf(ann)), 'Map')
+    t.equal(await ann.getByText(/Making a new link|Send it to all/).count(), 0)
+  })
+}
+
+test('makes an ordinary member of the next user when the owner has logged out', { skip }, async (t) => {
+  const [ann, bob] = await pair(t, (await startExample(t, 'groups')).url)
+  const link = await linkOf(ann)
+  await press(ann, 'Log out')
+  await says(ann, 'no longer be the owner')
+  t.ok(await pictures(ann, 'groups-logout'), 'the page fits 360 px')
+  await confirm(ann, 'Log out')
+  await says(ann, 'Welcome')
+  await enter(ann, 'Your name', 'Eve')
+  await ann.goto(link)
+  await caughtUp(ann, bob)
+  await says(ann, 'In sync')
+  t.deepEqual(await buttonsOf(ann), ['Copy', 'Leave'])
+})
+
+test('tells a removed member, takes their dot away, and offers the removal only to the owner', { skip }, async (t) => {
+  const [ann, bob] = await pair(t, (await startExample(t, 'groups')).url)
+  const eve = await join(t, 'Eve', await linkOf(ann))
+  const online = ann.getByRole('list', { name: 'Online' }).getByRole('listitem')
+  await online.nth(1).waitFor()
+  t.deepEqual(await buttonsOf(bob), ['Copy', 'Leave'])
+  await press(ann, 'Remove a member')
+  await press(ann, 'Make a new link')
+  await press(ann, 'OK')
+  t.deepEqual(await online.allTextContents(), [])
+  await says(eve, 'You are no longer a member')
+  t.equal(await eve.getByRole('status').textContent(), 'Read-only')
+  t.ok(await pictures(eve, 'groups-removed'), 'the page fits 360 px')
+
+  await bob.goto(await linkOf(ann))
+  await press(bob, 'Move')
+  await online.getByText('Bob').waitFor()
+  t.deepEqual(await online.allTextContents(), ['Bob'])
+  t.ok(await pictures(ann, 'groups-owner'), 'the page fits 360 px')
+})
+
+test('says in plain words that a link cannot be opened when the pub is frozen', { skip }, async (t) => {
+  const { url, freeze } = await startExample(t, 'groups')
+  const [ann, bob] = await pair(t, url)
+  const link = await linkOf(bob)
+  await enter(bob, 'New group', 'Chess club')
+  await bob.getByRole('heading', { name: 'Chess club' }).waitFor()
+  const other = await linkOf(bob)
+  t.notEqual(other, link)
+  expectOutage(ann, bob)
+  freeze()
+  await ann.goto(other)
+  await until('the page gave up', async () => {
+    await ann.clock.fastForward(31_000)
+    return await ann.getByRole('dialog').count() > 0
+  })
+  t.match(await ann.getByRole('dialog').innerText(), /The pub does not answer\. Try again/)
+})
