@@ -99,8 +99,8 @@ export class View {
     for (const { image, by, photo } of this.images) if (image.isConnected) this.club?.photos.show(image, by, photo)
   }
 
-  #isAnswer({ parent }) {
-    return parent !== undefined && this.app.posts.get(parent)?.$by === this.app.me.identity
+  #isAnswer({ parent, to }) {
+    return parent !== undefined && [to, this.app.posts.get(parent)?.$by].includes(this.app.me.identity)
   }
 
   /** The threads with new posts. Those in which somebody has answered this person come first. */
