@@ -155,16 +155,21 @@ function titleOf(host: string, people: People | null): string {
 function Head({ name, view, goneAt }: { name: string; view: View | null; goneAt: number | null }): JSX.Element {
   const state = goneAt !== null ? 'gone' : view === null ? 'new' : view.coherent ? 'coherent' : 'incoherent'
   const since = goneAt ?? view?.since
+  // A host waits only for the peers that it expects, so it can be coherent while a member is missing.
+  const doubts = view === null || goneAt !== null ? [] : view.doubts
+  const missing = state === 'coherent' ? view?.members.filter(({ state }) => state === 'missing') ?? [] : []
+  const problems = [...doubts, ...missing.map(({ host, since }) => ({ host, since, why: 'missing' }))]
   return (
     <header>
       <h1>
         <img src="icon.svg" alt="" width="28" height="28" /> <Foreign text={name} />
       </h1>
-      <p class={`flag ${state}`} role="status" data-state={state}>
+      <p class={`flag ${missing.length > 0 ? 'lacking' : state}`} role="status" data-state={state}>
         <b>
           {{ gone: 'no answer', new: 'connecting…', coherent: 'coherent', incoherent: 'not coherent' }[state]}
         </b>
         {since !== undefined && ` since ${clock(since)}`}
+        {missing.length > 0 && `, but ${missing.length} ${missing.length === 1 ? 'member is' : 'members are'} missing`}
       </p>
       {view !== null && view.pub !== null && (
         <p class="about own">
@@ -176,9 +181,9 @@ function Head({ name, view, goneAt }: { name: string; view: View | null; goneAt:
           This page tries again by itself. Until then it shows the last known state.
         </p>
       )}
-      {view !== null && goneAt === null && view.doubts.length > 0 && (
+      {problems.length > 0 && (
         <ul class="doubts">
-          {view.doubts.map(({ host, why, since }) => (
+          {problems.map(({ host, why, since }) => (
             <li key={host}>
               <b>
                 <Foreign text={host} />
