@@ -51,8 +51,10 @@ function rowOf(id) {
   done.type = 'checkbox'
   done.onchange = () => change(fieldOf(id, 'done'), done.checked)
   text.onchange = () => change(fieldOf(id, 'text'), text.value)
+  text.onblur = () => showFields(id)
   button.textContent = 'Remove'
-  button.onclick = () => {
+  button.onclick = ({ detail }) => {
+    if (detail > 1) return // The second click of a double click lands on the next item.
     remove(id)
     undos.push(() => {
       for (const field of ['text', 'done']) if (fieldOf(id, field).value !== undefined) fieldOf(id, field).extend('never')

@@ -22,6 +22,11 @@ function element(tag, textContent, ...children) {
   return made
 }
 
+/** Keeps a form from sending a longer text. `maxLength` would cut a pasted one without a word. */
+function limit(input, max) {
+  input.oninput = () => input.setCustomValidity(input.value.length > max ? `Use up to ${max} characters.` : '')
+}
+
 for (const choice of choices) {
   const counter = client.counter(`vote/${choice}`)
   const count = element('b', '')
@@ -32,7 +37,7 @@ for (const choice of choices) {
   })
 }
 
-wish.elements.song.maxLength = songLengthMax
+limit(wish.elements.song, songLengthMax)
 wish.onsubmit = (event) => {
   event.preventDefault()
   const title = wish.elements.song.value.trim()
@@ -44,7 +49,8 @@ function songItem(name) {
   const title = name.slice('song/'.length)
   const button = (sign, ariaLabel, onclick) => Object.assign(element('button', sign), { ariaLabel, onclick })
   const vote = button('+1', `Vote for ${title}`, () => client.counter(name).increment())
-  const remove = button('×', `Delete ${title}`, () => client.delete({ kind: 'counter', name }))
+  // The second click of a double click lands on the next song.
+  const remove = button('×', `Delete ${title}`, ({ detail }) => detail < 2 && client.delete({ kind: 'counter', name }))
   return element('li', '', element('span', title), element('b', ''), vote, remove)
 }
 
@@ -69,7 +75,7 @@ who.oninput = () => client.here('here/', ownName())
 client.here('here/', ownName())
 watch(client.list('here/'), (entries) => here.replaceChildren(...entries.map(([, name]) => element('li', name))))
 
-text.maxLength = textLengthMax
+limit(text, textLengthMax)
 form.onsubmit = (event) => {
   event.preventDefault()
   client.register(`chat/${Date.now()}-${Math.random().toString(36).slice(2)}`).write([ownName(), text.value])

@@ -10,7 +10,7 @@ import { createClient } from '../../../lib/entries/client.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, root, skip } from '../../support/chromium.js'
 import { startExample } from './example.js'
-import { picture } from './opened.js'
+import { doubleClick, picture } from './opened.js'
 
 type Manifest = Record<'dependencies' | 'devDependencies', Record<string, string>>
 
@@ -78,7 +78,7 @@ async function rank(t: Test, ann: Page, bob: Page): Promise<void> {
   await bob.getByLabel('Vote for Song C').click()
   await Promise.all([ann, bob].map((page) => ranks(page, 'Song C 2', ...others.slice(0, 9))))
   t.equal(await bob.evaluate('document.activeElement.ariaLabel'), 'Vote for Song C', 'a button keeps the focus when it moves')
-  await ann.getByLabel('Delete Song C').click()
+  await doubleClick(ann.getByLabel('Delete Song C'), () => ranks(ann, ...others))
   await Promise.all([ann, bob].map((page) => ranks(page, ...others)))
   await wish('Song C')
   await ranks(bob, ...once.slice(0, 10))
@@ -96,7 +96,13 @@ test('shares votes, a top ten, chat and presence between visitors, also through 
   const [ann, bob] = await Promise.all([visit(t, url, 'Ann'), visit(t, url, '<i>Bob</i>')])
   await shows(ann, '#here li', 'Ann', '<i>Bob</i>')
   const markup = '<img src=x onerror="document.title = 1"> & 🍵'
-  await bob.getByLabel('Message', { exact: true }).fill(markup)
+  const message = bob.getByLabel('Message', { exact: true })
+  await message.focus()
+  await bob.keyboard.insertText('x'.repeat(301))
+  await bob.keyboard.press('Enter')
+  t.equal((await message.inputValue()).length, 301, 'a long text is neither cut nor sent')
+  t.match(String(await bob.evaluate('document.activeElement.validationMessage')), /300 characters/)
+  await message.fill(markup)
   await bob.keyboard.press('Enter')
   await Promise.all([ann, bob].map((page) => page.getByRole('button', { name: 'Tea' }).click()))
   await shows(ann, '#chat li *', '<i>Bob</i>', markup)

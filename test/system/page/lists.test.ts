@@ -11,6 +11,7 @@ import { freePort } from '../../support/loopback.js'
 import { Program } from '../../support/program.js'
 import { projectWithExamples } from '../../support/user-project.js'
 import { scratchFolder } from '../../support/scratch.js'
+import { doubleClick } from './opened.js'
 
 /** What the page shows: an `x` and the text of each item. */
 const shown =
@@ -94,6 +95,25 @@ test('users and their tabs share a list, change it while the server is down, and
   await add(cid, 'Beer')
   await says(cid, '#state', 'something was refused')
   t.pass('a change can be taken back, and who may only read is told so')
+})
+
+test('removes one item at a double click, and shows an edit that came while its field had the focus', { skip }, async (t) => {
+  const { at, start } = await opened(t)
+  await start()
+  const [ann, bob] = await Promise.all([visit(t, at, 'ann'), visit(t, at, 'bob')])
+  for (const text of ['Tent', 'Map']) await add(ann, text)
+  await doubleClick(ann.locator('li button').first(), () => shows(ann, 'Map'))
+  await add(ann, 'Rope')
+  await shows(bob, 'Map,Rope')
+
+  const first = 'li:first-child input:nth-of-type(2)'
+  await ann.focus(first)
+  await bob.fill(first, 'Map of Norway')
+  await bob.press(first, 'Enter')
+  await add(bob, 'Tea')
+  await shows(ann, 'Map,Rope,Tea')
+  await ann.focus('form input')
+  await shows(ann, 'Map of Norway,Rope,Tea')
 })
 
 test('keeps its server running when a visitor asks for odd paths', async (t) => {

@@ -16,6 +16,7 @@ import { lack } from '../../support/lack.js'
 import { freePort } from '../../support/loopback.js'
 import { Process } from '../../support/processes.js'
 import { openToday } from '../../support/released.js'
+import { doubleClick } from '../page/opened.js'
 
 const modules = join(root, 'test/system/runtimes/node_modules')
 const skip = noChromium || lack(existsSync(modules) ? null : 'React is not installed: npm ci --prefix test/system/runtimes')
@@ -82,6 +83,9 @@ test('ranks, pages and deletes players, also through a crash of the server', { s
   for (const page of [ann, bob]) await page.evaluate("dispatchEvent(new Event('online'))")
   for (const page of [ann, bob]) await shows(page, 'span', 'C: 2', ...ones('ABDEFGHIJ'))
   t.ok(await bob.getByText('Next').isDisabled(), 'no player follows the ten')
+  await doubleClick(ann.getByText('Delete').nth(1), () => shows(ann, 'span', 'C: 2', ...ones('BDEFGHIJ')))
+  await press(ann, 'C', '+1')
+  await shows(bob, 'span', 'C: 3', ...ones('BDEFGHIJ'))
   await add('x'.repeat(31))
   await shows(ann, 'p', `live score/${'x'.repeat(31)} was refused: ERR_RIGHT`)
 })
