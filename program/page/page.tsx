@@ -151,25 +151,29 @@ function titleOf(host: string, people: People | null): string {
   return people === null ? host : people.names.get(people.own) ?? 'Pub'
 }
 
+/** A host waits only for the peers that it expects, so it can be coherent while members are missing. */
+function problemsOf(view: View | null): { problems: { host: string; why: string; since: number }[]; missing: number } {
+  if (view === null || !view.coherent) return { problems: view?.doubts ?? [], missing: 0 }
+  const missing = view.members.filter(({ state }) => state === 'missing').map((member) => ({ ...member, why: 'missing' }))
+  return { problems: [...view.doubts, ...missing], missing: missing.length }
+}
+
 /** Shows the host's name, its state, and since when it has that state. */
 function Head({ name, view, goneAt }: { name: string; view: View | null; goneAt: number | null }): JSX.Element {
   const state = goneAt !== null ? 'gone' : view === null ? 'new' : view.coherent ? 'coherent' : 'incoherent'
   const since = goneAt ?? view?.since
-  // A host waits only for the peers that it expects, so it can be coherent while a member is missing.
-  const doubts = view === null || goneAt !== null ? [] : view.doubts
-  const missing = state === 'coherent' ? view?.members.filter(({ state }) => state === 'missing') ?? [] : []
-  const problems = [...doubts, ...missing.map(({ host, since }) => ({ host, since, why: 'missing' }))]
+  const { problems, missing } = problemsOf(goneAt === null ? view : null)
   return (
     <header>
       <h1>
         <img src="icon.svg" alt="" width="28" height="28" /> <Foreign text={name} />
       </h1>
-      <p class={`flag ${missing.length > 0 ? 'lacking' : state}`} role="status" data-state={state}>
+      <p class={`flag ${missing > 0 ? 'lacking' : state}`} role="status" data-state={state}>
         <b>
           {{ gone: 'no answer', new: 'connecting…', coherent: 'coherent', incoherent: 'not coherent' }[state]}
         </b>
         {since !== undefined && ` since ${clock(since)}`}
-        {missing.length > 0 && `, but ${missing.length} ${missing.length === 1 ? 'member is' : 'members are'} missing`}
+        {missing > 0 && `, but ${missing} ${missing === 1 ? 'member is' : 'members are'} missing`}
       </p>
       {view !== null && view.pub !== null && (
         <p class="about own">
