@@ -8,6 +8,7 @@
  * peer's vector shows a gap or a refusal, or if an acknowledgement is overdue (ack-retry.ts).
  */
 import { eventKind } from '../kinds/event.js'
+import type { Replica } from '../replica/replica.js'
 import type { VectorEntry } from '../wire/parse.js'
 import { gaugeFeature } from './gauge.js'
 import type { Session } from './session.js'
@@ -21,12 +22,10 @@ export class ImpliedClaim {
 
   /** Whether the claim is implied. That means something only once all changes were sent. */
   get isImplied(): boolean {
-    const { counts, sender: { ackSender }, replica: { events, log } } = this.session
+    const { counts, sender: { ackSender }, replica } = this.session
     // A change that was replaced before it was sent leaves a gap. One that was received needs its acknowledgement.
-    if (this.#unsentAtClaim !== this.#unsentMoves(log.moves) || this.#receivedAtClaim !== counts.changesIn) return false
-    // Readers of events wait for claims, even behind a host that only relays the events.
-    if (events !== null || log.names.groups.has(eventKind)) return false
-    return !ackSender.ackRequest.needsPing
+    if (this.#unsentAtClaim !== this.#unsentMoves(replica.log.moves) || this.#receivedAtClaim !== counts.changesIn) return false
+    return !hasEvents(replica) && !ackSender.ackRequest.needsPing
   }
 
   /** Call at each claim of everything, with `log.moves` of its vector. */
@@ -54,6 +53,11 @@ export class ImpliedClaim {
     const { counts, replica: { log } } = this.session
     return moves + log.jumps - counts.changesOut
   }
+}
+
+/** Readers of events wait for claims, and writers for acknowledgements, even behind a host that only relays the events. */
+export function hasEvents({ events, log }: Replica): boolean {
+  return events !== null || log.names.groups.has(eventKind)
 }
 
 /** Member lists, signed digests and a group's anchors follow the claims. A group's member asks for the gauge. */
