@@ -1,9 +1,10 @@
 /**
- * Runs a hub that many peers dial, and whose writes all of them confirm. The arguments are the
- * system and the number of peers.
+ * Runs a hub that many peers dial, and that sends each of its writes to all of them. The arguments are
+ * the system and the number of peers.
  */
 import { EventEmitter, once } from 'node:events'
 import { createServer } from 'node:http'
+import { setTimeout } from 'node:timers/promises'
 import type * as Main from '../../index.js'
 import type * as Codecs from '../../lib/entries/codec.js'
 import type * as Tcp from '../../lib/entries/tcp.js'
@@ -15,6 +16,8 @@ type Hub = {
   port: number
   /** Sends a new count to all peers. Resolves with the number of peers that have confirmed it. */
   write(): Promise<number>
+  /** Sends a new count to all peers, and asks for no confirmation. */
+  send(): void
 }
 
 const [system = '', peers = ''] = process.argv.slice(2)
@@ -47,7 +50,8 @@ const hubs: Record<string, () => Promise<Hub>> = {
       write: async () => {
         store.counter('calls').increment()
         return (await store.settled()).length
-      }
+      },
+      send: () => void store.counter('calls').increment()
     }
   },
   'socket.io': async () => {
@@ -58,7 +62,8 @@ const hubs: Record<string, () => Promise<Hub>> = {
     let calls = 0
     return {
       port: await portOf(http),
-      write: async () => (await server.timeout(60_000).emitWithAck('calls', calls += 1)).length
+      write: async () => (await server.timeout(60_000).emitWithAck('calls', calls += 1)).length,
+      send: () => void server.emit('calls', calls += 1)
     }
   }
 }
@@ -70,6 +75,13 @@ const deeds = {
   port: () => hub.port,
   cpuMs,
   write: () => hub.write(),
+  /** Sends `count` writes, `gapMs` apart. */
+  send: async (count: number, gapMs: number) => {
+    for (let i = 0; i < count; i += 1) {
+      hub.send()
+      await setTimeout(gapMs)
+    }
+  },
   /** Resolves when all peers have left. */
   empty: () => empty
 }

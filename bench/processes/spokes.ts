@@ -30,9 +30,9 @@ const dials: Record<string, (host: string) => Promise<Peer>> = {
   'socket.io': async () => {
     const socket = (await import('socket.io-client')).io(`ws://127.0.0.1:${port}`, { transports: ['websocket'], forceNew: true })
     let calls = 0
-    socket.on('calls', (count: number, acknowledge: () => void) => {
+    socket.on('calls', (count: number, acknowledge?: () => void) => {
       calls = count
-      acknowledge()
+      acknowledge?.()
     })
     await new Promise<void>((resolve) => socket.once('connect', resolve))
     return { calls: () => calls, leave: () => socket.close() }

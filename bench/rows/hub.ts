@@ -1,6 +1,6 @@
 /**
- * Measures the CPU of a hub with 1,000 peers: for a write that all confirm, for connecting and
- * leaving, and for an idle second.
+ * Measures the CPU of a hub with 1,000 peers: for a write that all confirm, for one that they only
+ * listen to, for connecting and leaving, and for an idle second.
  */
 import { setTimeout } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
@@ -9,6 +9,7 @@ import type { Deeds as HubDeeds } from '../processes/hub.js'
 import type { Deeds as SpokeDeeds } from '../processes/spokes.js'
 
 const [cold, warm] = ['a write that all confirm, cold', 'a write that all confirm, warm']
+const listened = 'a write that all listen to, ten a second'
 const [turnover, idle] = ['all connect and leave', 'an idle second']
 
 /** How many writes are timed for each figure, and the pause before each. */
@@ -33,7 +34,7 @@ export async function hub(bench: Bench): Promise<Outcome> {
     title: `a hub with ${count.toLocaleString('en')} peers`,
     figures: [...figures.values()],
     notes,
-    verdicts: [cold, warm, turnover, idle].flatMap(toRival)
+    verdicts: [cold, warm, listened, turnover, idle].flatMap(toRival)
   }
 }
 
@@ -63,10 +64,20 @@ async function measure(bench: Bench, system: string, count: number): Promise<Rec
       throw new Error(`of ${count} peers, ${confirmed} have confirmed a write, and ${holding} hold it`)
   }
 
+  const sentCount = bench.size(100, 20)
+  const sentMs = await cpuOf(async () => {
+    await server.do('send', sentCount, 100)
+    // Our peers acknowledge the last writes in this time.
+    await setTimeout(quietMs)
+  })
+  const listening = await peers.do('holding', writesMs.length + sentCount)
+  if (listening !== count) throw new Error(`of ${count} peers, ${listening} hold the last write`)
+
   const leaveMs = await cpuOf(() => Promise.all([peers.do('leave'), server.do('empty')]))
   return {
     [cold]: median(writesMs.slice(0, timedCount)),
     [warm]: median(writesMs.slice(warmUpCount)),
+    [listened]: sentMs / sentCount,
     [turnover]: connectMs + leaveMs,
     [idle]: idleMs / idleSeconds
   }
