@@ -2,15 +2,16 @@
  * Tests how often the peers of a host with many sessions acknowledge its changes.
  */
 import test from 'tape'
-import { createBus, type Store, type StreamOptions } from '../../../index.js'
+import { createBus, createGossip, createStore, type Bus, type Store, type StreamOptions } from '../../../index.js'
 import type { Source } from '../../../lib/base/pull.js'
 import type { Frame } from '../../../lib/protocol/wire/message.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 
 /** Returns a hub, its last peer, and the times of that peer's acknowledgements. */
-function hubOf(clock: Clock, peers: number, options: StreamOptions = {}): { hub: Store; last: Store; acks: number[] } {
-  const hub = storeAt(clock, 'hub')
+function hubOf(clock: Clock, peers: number, options: StreamOptions = {}): { hub: Store; bus: Bus; last: Store; acks: number[] } {
+  const gossip = createGossip({ host: 'hub', time: clock, now: clock.date })
+  const hub = createStore({ gossip })
   const acks: number[] = []
   let last = hub
   for (let i = 1; i <= peers; i += 1) {
@@ -26,7 +27,7 @@ function hubOf(clock: Clock, peers: number, options: StreamOptions = {}): { hub:
   }
   clock.run(1_000)
   acks.length = 0
-  return { hub, last, acks }
+  return { hub, bus: createBus({ gossip }), last, acks }
 }
 
 /** Calls `write` every 50 ms, for a second. */
@@ -86,8 +87,7 @@ test('acknowledges each change when a peer in a crowd writes too', (t) => {
 
 test('acknowledges each event when the hub has a crowd', (t) => {
   const clock = new Clock()
-  const { hub, acks } = hubOf(clock, 101)
-  const bus = createBus({ gossip: hub.gossip })
+  const { bus, acks } = hubOf(clock, 101)
   writeOften(clock, () => bus.emit('said', 'hello'))
   t.ok(acks.length >= 20, `${acks.length} acknowledgements`)
   t.end()
