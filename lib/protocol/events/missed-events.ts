@@ -71,7 +71,7 @@ export class MissedEvents {
 
   /** Call when a session has its peer's first vector. */
   meet(session: Session, peer: Peer): void {
-    if (!session.sends) return
+    if (this.#last === null || !session.sends) return
     // It may have been sent before a restart.
     if (this.#unsent !== null && has(peer, this.#unsent.event)) this.#unsent = null
     const older = this.replica.sessions.with(peer.host).find((one) => one !== session)
