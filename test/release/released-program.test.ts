@@ -365,7 +365,7 @@ async function ask(t: Test, path: string): Promise<Said> {
 
 if (process.env['RECORD'] === '1') {
   test(`records the answers of the program of ${releasedVersion}, which contain the earlier ones`, async (t) => {
-    const { project, why } = openRelease(releasedVersion)
+    const { project, why } = openRelease()
     if (project === null) return t.fail(why)
     const said = await ask(t, project.path('dist/cli/pull-gossip.js'))
     compare(t, recorded(), said)

@@ -2,7 +2,7 @@
  * Builds the latest release from this repository's history, and installs it in a project of its
  * own. Today's package gets such a project, too. A test can then run the same program with both.
  *
- * After a release, change `releasedVersion` and `commit`, and run
+ * After a release, change `releasedVersion` and `releasedCommit`, and run
  * `RECORD=1 node --import tsx test/release/released-program.test.ts`. What older releases have
  * stored is in test/release/samples.
  */
@@ -20,8 +20,8 @@ import { linkFolder } from './link-folder.mjs'
 import { scratchFolder } from './scratch.js'
 import { inThread } from './thread.js'
 
-export const releasedVersion = '0.17.0'
-const commit = 'f5a11114'
+export const releasedVersion = '0.18.0'
+export const releasedCommit = '26eba516'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
@@ -31,9 +31,8 @@ const env = Object.fromEntries(Object.entries(process.env).filter(([name]) => !/
 /** How a program ended, and what it wrote. */
 export type Ran = { code: number; out: string; err: string }
 export type Format = 'import' | 'require'
-type Version = typeof releasedVersion
 /** The project in which the release is installed, or why it cannot be built here. */
-export type Release = { version: Version } & ({ project: Project; why: null } | { project: null; why: string })
+export type Release = { project: Project; why: null } | { project: null; why: string }
 
 /** A project in which one version of the package is installed. */
 export class Project {
@@ -113,11 +112,11 @@ function run(cwd: string, file: string, ...args: string[]): string {
 /** Why the released version cannot be built here; null if it can. */
 function obstacle(): string | null {
   try {
-    run(root, 'git', 'rev-parse', '--verify', '--quiet', `${commit}^{commit}`)
+    run(root, 'git', 'rev-parse', '--verify', '--quiet', `${releasedCommit}^{commit}`)
     return null
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT'
-    return isMissing ? 'there is no git on this machine' : `the history here does not have the released commit ${commit}`
+    return isMissing ? 'there is no git on this machine' : `the history here does not have the released commit ${releasedCommit}`
   }
 }
 
@@ -148,7 +147,7 @@ function build(target: string): void {
   const sources = mkdtempSync(join(tmpdir(), 'pull-gossip-released-'))
   const project = createProject()
   try {
-    run(root, 'git', 'archive', '--output', join(sources, 'sources.tar'), commit, '.', ':!test', ':!bench')
+    run(root, 'git', 'archive', '--output', join(sources, 'sources.tar'), releasedCommit, '.', ':!test', ':!bench')
     run(sources, 'tar', '-xf', 'sources.tar')
     symlinkSync(join(root, 'node_modules'), join(sources, 'node_modules'), 'junction')
     const manifest = readFileSync(join(sources, 'package.json'), 'utf8')
@@ -171,19 +170,19 @@ function build(target: string): void {
 }
 
 /** Gives the release, and builds it first if it is not in node_modules/.cache. */
-export function openRelease(version: Version): Release {
-  const target = join(cache, `release-${commit}`)
+export function openRelease(): Release {
+  const target = join(cache, `release-${releasedCommit}`)
   const why = existsSync(target) ? null : obstacle()
-  if (why !== null) return { version, project: null, why }
+  if (why !== null) return { project: null, why }
   buildOnce(target)
-  return { version, project: new Project(target), why: null }
+  return { project: new Project(target), why: null }
 }
 
 /** Calls `play` with the release, or reports a skipped test if it cannot be built here. */
-export function forEachRelease(title: string, play: (project: Project, version: Version) => void): void {
-  const { version, project, why } = openRelease(releasedVersion)
-  if (project === null) test(`${title} of ${version}`, { skip: lack(why) }, () => {})
-  else play(project, version)
+export function forEachRelease(title: string, play: (project: Project, version: string) => void): void {
+  const { project, why } = openRelease()
+  if (project === null) test(`${title} of ${releasedVersion}`, { skip: lack(why) }, () => {})
+  else play(project, releasedVersion)
 }
 
 /** Builds the release, or waits while another test process builds it. That process may be killed, so the wait ends at the deadline. */

@@ -1,5 +1,5 @@
 /**
- * Tests the adapter with other versions of Socket.IO, and beside the adapter of 0.17.0.
+ * Tests the adapter with other versions of Socket.IO, and beside the adapter of the last release.
  */
 import test from 'tape'
 import type * as Entry from '../../../lib/entries/socket.io.js'
@@ -21,10 +21,10 @@ test('names the version that it needs when Socket.IO is older', { skip }, async 
   t.match(await node(program), /ERR_OPTION.*Socket\.IO 4\.5 or later/)
 })
 
-const release = skip ? null : openRelease('0.17.0')
+const release = skip ? null : openRelease()
 
 for (const isOldFirst of [true, false]) {
-  const title = `works beside a server of 0.17.0 that started ${isOldFirst ? 'earlier' : 'later'}`
+  const title = `works beside a server of the last release that started ${isOldFirst ? 'earlier' : 'later'}`
   test(title, { skip: skip || lack(release?.why ?? null) }, async (t) => {
     const project = release?.project
     if (!project) return t.fail('no release')

@@ -1,5 +1,5 @@
 /**
- * Tests today's servers on the databases that each release has written, and beside running servers of 0.17.0.
+ * Tests today's servers on the databases that each release has written, and beside running servers of the last release.
  */
 import { join } from 'node:path'
 import pg from 'pg'
@@ -23,7 +23,7 @@ import { root } from './fleet.js'
 // The installed programs find `pg` in the checkout.
 env['NODE_PATH'] = join(root, 'node_modules')
 
-const release = openRelease('0.17.0')
+const release = openRelease()
 const oldProgram = release.project?.path('dist/cli/pull-gossip.js') ?? ''
 let [databases, servers] = [0, 0]
 
@@ -61,7 +61,7 @@ async function sqlAt(url: string, text: string): Promise<unknown[]> {
 }
 
 const title =
-  'loses no write, and stops no server of 0.17.0, in a roll-out that begins with the schema of 0.6.0 and without CREATE'
+  'loses no write, and stops no server of the last release, in a roll-out that begins with the schema of 0.6.0 and without CREATE'
 
 test(title, { skip: skip || lack(release.why) }, async (t) => {
   const dump = dumpOf<PubDatabase>('0.6.0', 'postgres-pub')

@@ -1,5 +1,5 @@
 /**
- * Runs `keepNode` of the installed package in tabs that are really hidden and frozen, beside pages of 0.17.0.
+ * Runs `keepNode` of the installed package in tabs that are really hidden and frozen, beside pages of the last release.
  */
 import { readFileSync } from 'node:fs'
 import type { Browser, Page } from 'puppeteer-core'
@@ -13,7 +13,7 @@ import { openRelease, openToday, type Project } from '../../support/released.js'
 import { bundled, Front } from './front.js'
 import { browserOf, freeze, holds, skipFirefox, tabAt, wake } from './tabs.js'
 
-const { project: old, why } = openRelease('0.17.0')
+const { project: old, why } = openRelease()
 const skipOld = lack(why)
 const keys = await createKeys()
 
@@ -119,7 +119,7 @@ for (const kind of ['chromium', 'firefox'] as const) {
 
 const skip = skipOld || skipBrowser
 
-test('keeps the unsent posts when tabs of 0.17.0 and of today take turns', { skip }, async (t) => {
+test('keeps the unsent posts when tabs of the last release and of today take turns', { skip }, async (t) => {
   const club = await Club.open(t, 'chromium')
   const before = await club.tab('/released')
   await before.evaluate("post('a')")

@@ -13,7 +13,7 @@ import { dumpsOf, restoreFolder, type Folder } from '../dumps/dumps.js'
 import { sharedCluster, skip } from './cluster.js'
 import { after, countOwn, expire, load, names, start, today, visit } from './three-rooms.js'
 
-const release = openRelease('0.17.0')
+const release = openRelease()
 let schemas = 0
 
 async function newStorage(): Promise<PostgresStorage> {

@@ -1,5 +1,5 @@
 /**
- * Tests the plugin in the real secret-stack, also beside the plugin of 0.17.0.
+ * Tests the plugin in the real secret-stack, also beside the plugin of the last release.
  */
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -16,7 +16,7 @@ import { dumpsOf, restoreFolder } from '../dumps/dumps.js'
 import type { PluginFolder } from '../dumps/servers.js'
 import { bare, dial, folder, net, relayTo, skip, ssb, started, statusAt, tell } from './support.js'
 
-const { project, why } = openRelease('0.17.0')
+const { project, why } = openRelease()
 const skipOld = skip || lack(why)
 
 async function oldGossip(): Promise<typeof gossip> {
@@ -81,7 +81,7 @@ test('says what is missing when the plugin cannot open its store', { skip }, asy
 })
 
 for (const old of ['neither', 'the dialler', 'the other']) {
-  const title = `replicates again on the same connection after a long pause when ${old} has the plugin of 0.17.0`
+  const title = `replicates again on the same connection after a long pause when ${old} has the plugin of the last release`
   test(title, { skip: skipOld }, async (t) => {
     const make = await oldGossip()
     const config = { timers: {}, version: old === 'neither' ? 8 : 6 }

@@ -205,11 +205,11 @@ const sorts: Record<string, (t: Test, codec: string, other: Version) => Promise<
 }
 
 const today: Version = { main, groups, rooms, signing }
-const release = openRelease('0.17.0')
+const release = openRelease()
 
 for (const [sort, changedBy] of Object.entries(sorts)) {
-  for (const [version, project] of [['today', null], ['0.17.0', release.project]] as const) {
-    const options = { ...slow, skip: skip || (version === '0.17.0' && lack(release.why)) }
+  for (const [version, project] of [['today', null], ['the last release', release.project]] as const) {
+    const options = { ...slow, skip: skip || (version !== 'today' && lack(release.why)) }
     test(
       `keeps all names and values of ${sort} in every codec when the reader is of ${version} (SEED=${seed})`,
       options,
