@@ -76,10 +76,10 @@ export async function goOn(t: Test, data: string, stored: Stored, packageOf: (ho
   t.deepEqual(ann.list.value.map(({ id }) => id), [saved, ended, moved, offline], 'the device knows its groups')
   t.equal(await listOf(ann, ended), 'first', 'an ended group stays readable')
   t.equal(await codeOf(bob.leave(moved, { timeoutMs: 50 })), 'ERR_UNSENT', 'an unsent write is still guarded')
-  // Up to 0.17.0, a saved group can be left offline. Later versions refuse only because the pub is away.
+  // A saved group is refused only because the pub is away.
   const outcome = await ann.leave(saved, { timeoutMs: 50 }).then(() => 'left', ({ message }: Error) => message)
-  t.match(outcome, packageOf('ann') === today ? /removed\. The server does not answer/ : /^left$/, 'a saved group stays saved')
-  if (outcome !== 'left') await ann.leave(saved, { discard: true })
+  t.match(outcome, /removed\. The server does not answer/, 'a saved group stays saved')
+  await ann.leave(saved, { discard: true })
 
   for (const member of [ann, bob, eve]) join(member.createStream(), pub.createStream())
   t.equal(await codeOf(eve.ready(await eve.create())), 'ERR_RIGHT', 'a withdrawn token stays withdrawn')
