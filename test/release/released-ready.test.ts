@@ -17,6 +17,7 @@ forEachRelease('ready', (project, version) => {
       await client.ready()
       clearInterval(writer)
       t.equal(client.names('calls/').length, count)
+      await server.settled()
       await Promise.all([client.close(), server.close()])
     }
   })
