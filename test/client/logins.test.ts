@@ -3,7 +3,6 @@
  */
 import test from 'tape'
 import { slow } from '../support/slow.js'
-import { dialAsOld } from './old-hello.js'
 import type { Storage } from './storage.js'
 import { sceneOf } from './stories.js'
 import type { Page, World } from './world.js'
@@ -108,14 +107,6 @@ test("holds a user's writes in keep, and sends only a guest's own, when the page
   t.deepEqual([made.splice(0), page.told('unsure')], [['guest own'], ['unsure sent,sent,unsent']])
   await logIn(scene, 'ann')
   t.deepEqual(made.sort(), madeBy('ann'))
-})
-
-test('sends the writes in keep when the next server is too old to name a user', async (t) => {
-  const scene = await loginOf('ann', true)
-  await writeOffline(scene)
-  scene.page.options.route = () => dialAsOld(scene.world.servers[0])
-  await logIn(scene, 'ann')
-  t.deepEqual([scene.made.sort(), scene.page.told('unsure')], [madeBy('ann'), []])
 })
 
 test("does not send a user's writes under the next login when they follow a reconnect() that has failed", async (t) => {

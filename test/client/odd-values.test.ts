@@ -245,19 +245,17 @@ test('a client applies no part of an invalid message, and ends the connection wi
     t.deepEqual(await outcomeOf(more), [1, 'backoff ERR_FRAME'], more.slice(0, 20))
 })
 
-test('a client refuses a server without edit or query with ERR_VERSION, and keeps its writes for the next', async (t) => {
-  for (const f of [undefined, ['edit'], ['query']]) {
-    const world = worldOf()
-    const { page, say } = await pageOf(world)
-    say({ ...hello, f })
-    await world.run(1)
-    t.deepEqual([page.events, page.client.status.value], [['backoff ERR_VERSION'], { coherent: false, pending: 3 }], String(f))
-    page.client.reconnect()
-    say(hello)
-    say({ did: [['v', 3]] })
-    await world.run(1)
-    t.deepEqual([page.events.length, page.client.status.value.pending], [1, 0])
-  }
+test('a client refuses a server that does not begin with a hello, and keeps its writes for the next', async (t) => {
+  const world = worldOf()
+  const { page, say } = await pageOf(world)
+  say({ did: [['v', 3]] })
+  await world.run(1)
+  t.deepEqual([page.events, page.client.status.value], [['backoff ERR_FRAME'], { coherent: false, pending: 3 }])
+  page.client.reconnect()
+  say(hello)
+  say({ did: [['v', 3]] })
+  await world.run(1)
+  t.deepEqual([page.events.length, page.client.status.value.pending], [1, 0])
 })
 
 test("a client keeps its connection, and emits the error, when the app's listeners throw at a message", async (t) => {

@@ -5,7 +5,6 @@ import test from 'tape'
 import type { Json } from '../../lib/base/json.js'
 import type { Authorize } from '../../lib/host/core/authorize.js'
 import { visitKey } from '../../lib/protocol/persistence/entries.js'
-import { dialAsOld } from './old-hello.js'
 import { sceneOf } from './stories.js'
 import { World, type Page } from './world.js'
 
@@ -110,27 +109,25 @@ test('confirms a stored register write when its answer is lost, and the rule wou
   t.deepEqual([server.node.store.register('seat').value, page.events, page.client.status.value.pending], ['ann', [], 0])
 })
 
-for (const [before, after] of [['old', 'old'], ['old', 'new'], ['new', 'old']]) {
-  test(`repeats a register write whose value a crash has lost when the server was ${before}, and is ${after}`, async (t) => {
-    let version = before
-    const { world, server, page } = await sceneOf({}, ({ servers: [one] }) => ({
-      route: () => version === 'old' ? dialAsOld(one) : one
-    }))
-    const earlier = server.shelf?.copy() ?? []
-    page.end.isHeld = true
-    page.client.register('seat').write('ann')
-    await world.run(300)
-    // The journal of 0.17.0 can keep the number of the write without its value.
-    const numbers = [...server.shelf?.copy() ?? []].filter(([key]) => key.startsWith(visitKey('')))
-    server.kill().shelf?.putBack(new Map([...earlier, ...numbers]), true)
-    t.equal(server.start().node.store.register('seat').value, undefined)
-    version = after
-    await world.run(100)
-    page.client.reconnect()
-    await world.run(1_000)
-    t.deepEqual([server.node.store.register('seat').value, page.events, page.client.status.value.pending], ['ann', [], 0])
-  })
-}
+test('repeats a register write that a page has kept for a server of 0.17.0 when a crash has lost its value', async (t) => {
+  const world = new World()
+  const [server, storage] = [world.server('a'), world.storage()]
+  const page = world.page({ storage })
+  await world.run(500)
+  const earlier = server.shelf?.copy() ?? []
+  page.end.isHeld = true
+  page.client.register('seat').write('ann')
+  await world.run(300)
+  page.crash()
+  for (const [key, text] of storage.records) storage.records.set(key, (text as string).replace(',"canResend":true', ''))
+  // The journal of 0.17.0 can keep the number of the write without its value.
+  const numbers = [...server.shelf?.copy() ?? []].filter(([key]) => key.startsWith(visitKey('')))
+  server.kill().shelf?.putBack(new Map([...earlier, ...numbers]), true)
+  t.equal(server.start().node.store.register('seat').value, undefined)
+  const next = world.page({ storage })
+  await world.run(1_000)
+  t.deepEqual([server.node.store.register('seat').value, next.events, next.client.status.value.pending], ['ann', [], 0])
+})
 
 test('reports a register write as unsure when another server refuses its repeat', async (t) => {
   const [world, authorize] = [new World(), writeOnce()]

@@ -3,7 +3,6 @@
  */
 import test from 'tape'
 import { mayEdit } from './edit-stories.js'
-import { dialAsOld } from './old-hello.js'
 import { Storage } from './storage.js'
 import { World, type Page, type Server } from './world.js'
 
@@ -218,21 +217,6 @@ test('goes on showing a lost increment when the page and others count at the new
   b.node.store.counter('x').increment(5)
   await world.run(500)
   t.deepEqual(shown, [1, 2, 7])
-})
-
-test('shows an increment once when it is resent to a server of 0.17.0 behind a register write in keep', async (t) => {
-  const world = new World()
-  const server = world.server('a')
-  const page = world.page({ route: () => dialAsOld(server), storage: new Storage(world.clock, () => 100) })
-  const shown = shownBy(page)
-  await world.run(1_000)
-  page.end.isHeld = true
-  page.client.register('note').write(1)
-  page.client.counter('x').increment()
-  await world.run(1_000)
-  page.client.reconnect()
-  await world.run(1_000)
-  t.deepEqual([shown, page.client.status.value.pending], [[1], 0])
 })
 
 test('reports an unanswered increment as unsure, and counts it once, when its server is restored', async (t) => {
