@@ -2,7 +2,6 @@
  * Joins one Socket.IO server to the others. Passes messages to and from the adapters of its
  * namespaces, and sends one heartbeat for all of them.
  */
-import { GossipError } from '../base/errors.js'
 import { isVolatile, Type } from './socket-io-messages.js'
 import type { Answer, Beat, Body, Command, Message } from './socket-io-messages.js'
 import { PendingRequests } from './socket-io-requests.js'
@@ -35,8 +34,6 @@ export class Cluster {
   readonly requests: PendingRequests
   readonly #topics: Topics
   readonly #adapters = new Map<string, Receiver>()
-  /** The hosts whose adapters were reported as too old. */
-  readonly #tooOld = new Set<string>()
   #version = 0
   #due: Due | null = null
   #cancelBeat = (): void => {}
@@ -86,19 +83,11 @@ export class Cluster {
   #receive(message: Message, sender: string, host: string): void {
     if (this.#isClosed) return
     const { at } = message
-    if (at === undefined) return this.#refuse(host)
     const beat = message.type === Type.beat ? message.data : null
     if (beat !== null) this.#answer(beat, sender, at)
     const delay = this.roster.hear(sender, host, at, beat, beat?.answers?.find(([server]) => server === this.id)?.[1])
     if (message.to !== undefined) this.requests.take(message as Answer, sender)
-    else if (beat === null && 'data' in message) delay.pass(at, (sentAt) => this.#deliver(message, sentAt))
-  }
-
-  #refuse(host: string): void {
-    if (this.#tooOld.has(host)) return
-    this.#tooOld.add(host)
-    const problem = `the Socket.IO adapter at "${host}" is too old, so this host ignores its messages`
-    this.node.warn(new GossipError('ERR_VERSION', `${problem}. Update pull-gossip there.`))
+    else if (beat === null) delay.pass(at, (sentAt) => this.#deliver(message, sentAt))
   }
 
   #deliver(message: Message, sentAt: number | null): void {

@@ -1,8 +1,7 @@
 /**
  * Defines what the Socket.IO servers of a network send each other.
  *
- * The types have the numbers of `socket.io-adapter`. A receiver ignores a message without `data`, such
- * as the type 1 that 0.17.0 sends at its start.
+ * The types have the numbers of `socket.io-adapter`.
  */
 import type { BroadcastFlags, Room } from 'socket.io-adapter'
 
@@ -62,8 +61,8 @@ export type Message = Body & {
   nsp: string
   /** The adapter whose request this message answers. */
   to?: string | undefined
-  /** When it was sent, by the sender's clock. An adapter of 0.3.0 omits it, and is refused. */
-  at?: number
+  /** When it was sent, by the sender's clock. */
+  at: number
 }
 
 export function isVolatile(body: Body): boolean {

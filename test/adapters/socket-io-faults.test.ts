@@ -4,8 +4,6 @@
  */
 import type { Adapter, BroadcastOptions } from 'socket.io-adapter'
 import test from 'tape'
-import type { Message } from '../../lib/adapters/socket-io-messages.js'
-import { Topics } from '../../lib/adapters/socket-io-topic.js'
 import { createAdapter, type AdapterOptions } from '../../lib/entries/socket.io.js'
 import { createNode, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
 import { Clock, runPromises } from '../support/clock.js'
@@ -126,28 +124,6 @@ test('gives one count for each server, and the answer of each client, when a bro
   t.deepEqual(all, { counts: [1, 2], acks: ['a', 'b', 'b2'] })
   t.deepEqual(local, { counts: [0, 1], acks: ['a'] })
   t.deepEqual(b.log, ['b got ack?', 'b2 got ack?'])
-})
-
-/** Links a server to a peer that is played by hand, and sends these messages as that peer's adapter. */
-async function told(...messages: object[]): Promise<Server> {
-  const world = new World()
-  const [a, b] = [new Server(world.node('a')), world.node('b')]
-  world.link(a.node, b)
-  await world.run(500)
-  const topics = new Topics({ core: b.core, warn() {} }, 'socket.io', 'hand', () => {})
-  for (const message of messages) topics.publish({ uid: 'hand/', nsp: '/', ...message } as Message, false)
-  await world.run(500)
-  return a
-}
-
-test('emits ERR_VERSION once, and neither counts nor obeys a server, when its messages have no time', async (t) => {
-  const a = await told({ type: 1 }, { type: 2 }, { type: 9, data: { packet: ['news'] } })
-  t.deepEqual([a.errors, a.emitted, await a.adapter.serverCount()], [['ERR_VERSION'], [], 1])
-})
-
-test('ignores the greeting without data that a server of 0.17.0 sends at its start', async (t) => {
-  const a = await told({ type: 1, at: 0 })
-  t.deepEqual([a.errors, a.emitted, a.log], [[], [], []])
 })
 
 test('disconnects only the chosen sockets of all servers, with or without their connection', async (t) => {
