@@ -1,11 +1,11 @@
 /**
  * Defines the options of a page's store and small node, and the steps that their factories share.
  */
+import { isObject } from '../../base/json.js'
 import { anyGuard, checkOptions, type Rules } from '../../base/option-rules.js'
 import type { Schema } from '../../base/schema.js'
 import { realTime } from '../../base/time.js'
 import { watchWakes } from '../../base/wake-from-sleep.js'
-import { warn } from '../../base/warn.js'
 import { refuseGroup } from '../../host/core/group-part.js'
 import { coreRules, type CoreOptions } from '../../host/core/options.js'
 import type { Parts } from '../../host/core/parts.js'
@@ -44,7 +44,7 @@ export type BrowserNodeOptions = BrowserStoreOptions & {
 
 /** The table of options of `createStore` in a browser. */
 export function storeRules(): Rules<BrowserStoreOptions> {
-  return { ...coreRules, ...nameRules, parts: null }
+  return { ...coreRules, ...nameRules, parts: ['an object like { access }', (value) => isObject(value) && !Array.isArray(value)] }
 }
 
 /** @throws GossipError `ERR_OPTION` */
@@ -55,9 +55,6 @@ export function checkNodeOptions(options: BrowserNodeOptions, caller: string): v
 
 /** Returns the options of the store with its host's name, and its parts with those of the journal. */
 export function splitParts({ parts, ...own }: BrowserStoreOptions): [StoreOptions, Parts] {
-  // This is no error, because a feature that needs a missing part throws one.
-  if (parts && (typeof parts !== 'object' || Array.isArray(parts)))
-    warn('parts is ignored: it must be an object like { access }.')
   const given: Parts = Object.fromEntries(Object.entries(parts ?? {}).filter(([, part]) => part !== undefined))
   return [{ ...own, host: hostOf(own) }, { ...(own.journal as GivenJournal)?.parts, ...given }]
 }
