@@ -44,7 +44,7 @@ test('accepts only existing dates and `never` as an expiry', (t) => {
   t.equal(ending('2032-02-29T12:00Z'), Date.UTC(2032, 1, 29, 12))
   t.equal(ending('2030-01-31 12:00:05+01:00'), Date.UTC(2030, 0, 31, 11, 0, 5))
   t.equal(ending('Never'), 'never')
-  t.equal(ending('2100-01'), Date.UTC(2100, 0), 'a month alone, as in 0.1.0')
+  t.equal(ending('2100-01'), Date.UTC(2100, 0), 'a month alone')
   for (const text of ['2030-02-30', '2031-02-29', '2030-13-01', '2030-1-5', 'tomorrow', '01/02/2030'])
     t.match(String(outcome(() => ending(text))), /a moment like 2030-01-31/, text)
   for (const text of ['31.1.2030', '2030-1-31', '2030/01/31', '31/01/2030', '1/31/2030', '20300131'])

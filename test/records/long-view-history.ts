@@ -110,7 +110,7 @@ class LongViewHistory {
     const firstCheck = chance.pick([0, 3, 3])
     const watches: Watch[] = []
     const answers: Promise<void>[] = []
-    /** The fields of which the app has seen an answer that needed the complete index in version 0.9.0. */
+    /** The fields of which the app has seen an answer that may need the complete index. */
     const reliedOn = new Set<keyof Fields>()
     // The build may have indexed the other fields unasked before their first view.
     const firstOfOthers = chance.whole(0, 10)

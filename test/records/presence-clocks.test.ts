@@ -21,7 +21,7 @@ function hostsOf(t: Test, clock: Clock) {
   }
 }
 
-/** The values that a reader of 0.17.0 lists, and a client: those that expire within ten minutes. */
+/** The values that a client lists: those that expire within ten minutes. */
 function datedAt(store: Store): unknown[] {
   const stays = store.names('here/').map(({ name }) => store.register(name))
   return stays.filter(({ expire }) => Number(expire) <= store.now() + 10 * minute).map(({ value }) => value)

@@ -33,7 +33,7 @@ test('throws from signedRecords when the store is not signed', async (t) => {
   await store.close()
 })
 
-test('compiles a program that was written against the types of 0.7.0 and 0.8.0', async (t) => {
+test('compiles a program that annotates lists and rows with the exported types', async (t) => {
   let store = createStore({ net: 'posts', signed: await signed({ keys: await createKeys(), follow: [] }) })
   await store.close()
   store = createStore({ host: 'ann' })
@@ -46,7 +46,7 @@ test('compiles a program that was written against the types of 0.7.0 and 0.8.0',
   save(id, draft)
   // @ts-expect-error The rows of `records` may have no author.
   const author: Identity = withoutAuthor.$by
-  const anonymous = posts.where('$by', null) // Since 0.8.0.
+  const anonymous = posts.where('$by', null)
   t.deepEqual([anonymous.value, withoutAuthor.id, invalid.id, author], [[draft], id, id, undefined])
   await store.close()
 })

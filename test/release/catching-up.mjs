@@ -1,4 +1,4 @@
-// Catching up, short windows and stored fields, by the calls of docs/reference/store.md and records.md in 0.10.0.
+// Catching up, short windows and stored fields, as a program of the last release uses them.
 import { createStore, link } from 'pull-gossip'
 import { slidingWindow } from 'pull-gossip/kinds'
 import { asStored, records } from 'pull-gossip/records'

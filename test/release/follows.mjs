@@ -1,4 +1,4 @@
-// Follow graphs and views, by the calls and options of docs/follows.md and docs/records.md in 0.8.0.
+// Follow graphs and views, as a program of the last release uses them.
 import { createStore, link } from 'pull-gossip'
 import { records } from 'pull-gossip/records'
 import { createKeys, followGraph, signed } from 'pull-gossip/signed'

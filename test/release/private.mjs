@@ -1,4 +1,4 @@
-// Private groups, by the functions of docs/private.md in 0.5.0. That version made the secret.
+// Private groups in plain stores, as a program of the last release uses them.
 import { createStore, link } from 'pull-gossip'
 import { createSecret, openGroup, pubOptions, roomOf } from 'pull-gossip/private'
 

@@ -1,4 +1,4 @@
-// Records and presence, by the calls and options of docs/records.md and docs/presence.md in 0.7.0.
+// Records and presence, as a program of the last release uses them.
 import { createStore, link } from 'pull-gossip'
 import { presence, records } from 'pull-gossip/records'
 import { z } from 'zod'
@@ -42,7 +42,7 @@ const columns = records(ann, 'column/')
 const keyed = ['To do', 'Done', 'To do'].map((title) => columns.insert({ title }, { key: title, time: title.length }))
 say('keyed', [keyed, titlesOf(columns.value)])
 
-// Apps of 0.7.0 may do these two things, although each is a step from losing data. Later versions warn.
+// One row may have a blank key. A field that is too long to edit is stored, with a warning.
 const { emitWarning } = process
 process.emitWarning = () => {}
 const imported = records(ann, 'import/')

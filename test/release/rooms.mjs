@@ -1,4 +1,4 @@
-// Rooms, by the calls, options and events of docs/rooms-api.md in 0.5.0.
+// Rooms, as a program of the last release uses them.
 import { MemoryLevel } from 'memory-level'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// Signed bytes, signed lists and renewed rows, by the calls and options of docs/reference/signed.md and records.md in 0.9.0.
+// Signed bytes, signed lists and renewed rows, as a program of the last release uses them.
 import { createStore, link } from 'pull-gossip'
 import { records, signedRecords } from 'pull-gossip/records'
 import { createKeys, signBytes, signed, verifyBytes } from 'pull-gossip/signed'

@@ -1,4 +1,4 @@
-// Ids of streams, options after an id, and lost writes, by the calls of docs/reference/store.md in 0.11.0.
+// Ids of streams, options after an id, and lost writes, as a program of the last release uses them.
 import pull from 'pull-stream'
 import { createStore } from 'pull-gossip'
 

@@ -63,7 +63,7 @@ async function longestRedialMs(setup: Setup): Promise<number> {
 }
 
 /**
- * The bounds of 0.9.0. A peer is silent after 11.5 s, and pages and rooms look every 5 s. A client
+ * The longest waits for a redial. A peer is silent after 11.5 s, and pages and rooms look every 5 s. A client
  * waits 15 s. A stream that is piped by hand times out after 60 s, and its program waits another.
  */
 const redials: [Setup[], number][] = [

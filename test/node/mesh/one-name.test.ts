@@ -139,14 +139,14 @@ test('doubts no closed host that DNS still lists, unless the user has named it',
   t.equal(doubtsOf(fleet, 'h1').length, 1, 'a crashed host is a doubt')
 })
 
-test('links every pair behind a name, as 0.3.0 does, when linkedAddressesMax is not set', slow, async (t) => {
+test('links every pair behind a name when linkedAddressesMax is not set', slow, async (t) => {
   const fleet = new Fleet(1)
   for (let i = 1; i <= 20; i += 1) fleet.start(`h${i}`, { connect: service })
   await fleet.run(10_000)
   t.deepEqual([linkedShare(fleet), keptMax(fleet)], [1, 19])
 })
 
-test('keeps no further member, as 0.3.0 does, when only membersMax is raised', slow, async (t) => {
+test('keeps no further member when only membersMax is raised', slow, async (t) => {
   const fleet = new Fleet(1, { mesh: true, limits: { membersMax: 2_000 } })
   fleet.names.set('tcp://hub:4000', [uriOf(1)])
   fleet.start('hub')

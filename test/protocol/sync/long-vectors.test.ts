@@ -48,7 +48,7 @@ test('stops decoding when made-up symbols yield the same hash again and again', 
   t.end()
 })
 
-test('sends its whole vector when the peer offers no sketch, or the parts of 0.11.0', (t) => {
+test('sends its whole vector when the peer offers no sketch, or only unknown features', (t) => {
   const { world, a } = crowdedPair()
   for (const f of [[], ['parts7'], ['sketch2']]) {
     const heard = world.probe(a).say(hello('c', 'other', { f })).hear()

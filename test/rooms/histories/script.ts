@@ -41,7 +41,7 @@ type Focus = { host: string; name: string }
 
 const extras: Extra[] = ['nothing', 'overwrite', 'add element', 'add name', 'add lasting', 'remove', 'remove']
 
-/** A host without `keptMax` keeps no session here, like one of 0.5.0. */
+/** A host without `keptMax` keeps no session here. */
 const keptLimits = [undefined, 1, 100, 100, 100]
 
 /** How often each action is drawn. */

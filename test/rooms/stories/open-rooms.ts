@@ -7,7 +7,7 @@ import { thrown } from '../../support/thrown.js'
 import { hour, minute, second, type Host, type HostOptions, type World } from '../world.js'
 import { numbered, signedBy, signer, type Stories, type Story } from './story.js'
 
-/** Such a host keeps no session beyond its turn, like one of 0.5.0. */
+/** Such a host keeps no session beyond its turn. */
 const narrow = { limits: { sessionsMax: 1 } }
 
 type More = Omit<HostOptions, 'host'>

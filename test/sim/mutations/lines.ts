@@ -1,5 +1,5 @@
 /**
- * Plants the behaviour of 0.9.0 on slow lines, one part at a time. lines/situations.ts finds each.
+ * Plants bugs that show only on slow lines. lines/situations.ts finds each.
  */
 import { client, foreign, node, page, piped, rooms, type Setup } from '../lines/setups.js'
 import { situations, type Situation } from '../lines/situations.js'
