@@ -124,6 +124,7 @@ test('repeats a register write that a page has kept for a server of 0.17.0 when 
   const numbers = [...server.shelf?.copy() ?? []].filter(([key]) => key.startsWith(visitKey('')))
   server.kill().shelf?.putBack(new Map([...earlier, ...numbers]), true)
   t.equal(server.start().node.store.register('seat').value, undefined)
+  await world.run(100)
   const next = world.page({ storage })
   await world.run(1_000)
   t.deepEqual([server.node.store.register('seat').value, next.events, next.client.status.value.pending], ['ann', [], 0])

@@ -143,3 +143,15 @@ test('grows to four times its limit at most when a peer invents deletions', (t) 
   }
   t.end()
 })
+
+test('refuses a decrement to zero like any other count, but takes a reset, when the store is full', (t) => {
+  const clock = new Clock()
+  const [writer, full] = [storeAt(clock, 'writer'), storeAt(clock, 'full', { limits: { cellsMax: 100 } })]
+  writer.counter('calls').increment(5)
+  link(writer, full)
+  clock.run(500)
+  fill(full, counter.write)
+  t.throws(() => full.counter('calls').decrement(5), /ERR_FULL/)
+  t.equal(full.counter('calls').reset().value, 0)
+  t.end()
+})
