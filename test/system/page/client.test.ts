@@ -294,7 +294,7 @@ forEachRelease('a page beside a cached page', (project, version) => {
     const oldTab = await Tab.open(t, context, `${front.url}/kept`)
     await oldTab.until("typeof vote === 'function'")
     await oldTab.run('vote(1)')
-    await isExact(t, oldTab, port, 3, 'in the old page')
+    await isExact(t, oldTab, port, 3, 'in the old page', true)
   })
 })
 
