@@ -58,7 +58,7 @@ export function stayConnected(
   if (signal?.aborted === true) return ignore
   core.checkOpen('nothing was dialled')
   // The id appears in warnings, and users may pass an address with its token.
-  const label = withoutUserAndQuery(String(id ?? options.host ?? 'the server'))
+  const label = withoutUserAndQuery(id ?? options.host ?? 'the server')
   const warning = { host: core, subject: `${core.host} has no link to ${label}`, hint: 'pass onBackoff to stayConnected' }
   const pipelines = new WeakMap<object, OwnPipeline>()
   const link = new RedialledLink(core, label, {
