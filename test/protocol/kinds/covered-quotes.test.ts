@@ -59,28 +59,51 @@ test('hides no count of a name that is used again when an absent host brings bac
   t.end()
 })
 
-test('undoes no reset at a host that has missed an expiry, and so has taken an old quote to cover a new one', (t) => {
+/** Ann resets the hub's 5. Then `away` misses the counter's first expiry, and so keeps Ann's quote in force. */
+function afterMissedExpiry(options: { audit: boolean }) {
   const clock = new Clock()
-  const [hub, ann, bob, away] = hostsOf(clock, 4) as [Store, Store, Store, Store]
+  const stores = ['hub', 'ann', 'bob', 'away'].map((host) => storeAt(clock, host, options))
+  const [hub, ann, bob, away] = stores as [Store, Store, Store, Store]
   const cut = link(away, hub)
   for (const store of [ann, bob]) link(store, hub)
-  for (const [amount, resetter] of [[5, ann], [3, bob]] as const) {
-    hub.counter('n').increment(amount)
-    clock.run(1_000)
-    resetter.counter('n').reset()
-    clock.run(1_000)
-    if (resetter === bob) break
-    cut()
-    hub.counter('n').extend(clock.date() + 1_000)
-    clock.run(hour)
-  }
-  link(away, hub)
-  clock.run(1_000)
-  ann.counter('n').increment()
-  clock.run(1_000)
-  t.deepEqual([hub, ann, bob, away].map((store) => store.counter('n').value), [1, 1, 1, 1])
-  t.end()
-})
+  const step = (run: () => unknown, ms = 1_000): void => void [run(), clock.run(ms)]
+  step(() => hub.counter('n').increment(5))
+  step(() => ann.counter('n').reset())
+  cut()
+  step(() => hub.counter('n').extend(clock.date() + 1_000), hour)
+  return { clock, hub, ann, bob, away, step, values: () => stores.map((store) => store.counter('n').value) }
+}
+
+for (const isExtended of [false, true]) {
+  test(`undoes no later reset at a host that has missed an expiry when the counter ${isExtended ? 'expires' : 'lasts'}`, (t) => {
+    const { clock, hub, ann, bob, away, step, values } = afterMissedExpiry({ audit: false })
+    step(() => hub.counter('n').increment(3))
+    step(() => bob.counter('n').reset())
+    step(() => link(away, hub))
+    if (isExtended) step(() => hub.counter('n').extend(clock.date() + hour))
+    step(() => ann.counter('n').increment())
+    t.deepEqual(values(), [1, 1, 1, 1])
+    t.end()
+  })
+}
+
+for (const first of ['increment', 'extend', 'reset', 'delete'] as const) {
+  test(`loses no new count to the quote of a host that has missed an expiry when the first write is ${first}`, (t) => {
+    const { clock, hub, bob, away, step, values } = afterMissedExpiry({ audit: true })
+    const counter = hub.counter('n')
+    const seen = new Set<number>()
+    if (first === 'reset' || first === 'delete') step(() => bob.counter('n').increment(2))
+    if (first === 'extend') step(() => counter.extend(clock.date() + hour))
+    if (first === 'reset') step(() => counter.reset())
+    if (first === 'delete') step(() => hub.delete({ kind: 'counter', name: 'n' }))
+    bob.on('change', () => seen.add(bob.counter('n').value))
+    step(() => t.equal(counter.increment(7).value, 7))
+    step(() => link(away, hub), 300_000)
+    t.deepEqual(values(), [7, 7, 7, 7])
+    t.deepEqual([...seen].filter((value) => value !== 0), [7], 'no other value is shown meanwhile')
+    t.end()
+  })
+}
 
 /**
  * Hosts count, reset and meet at random. Beside each, a model keeps all totals and the highest quotes, and
