@@ -1,14 +1,40 @@
 /**
- * Drops the boxes of a group that another server has forgotten (protocol/sync/forget-boxes.ts).
+ * Drops the boxes of a group that another server, or an earlier load, has forgotten (protocol/sync/forget-boxes.ts).
  *
- * The log has no line for that. But the other server's compaction claims such a box, and lacks it.
+ * A row names such a box in its field `forgotten`. The next compaction claims the box, and lacks it.
  */
 import { forEachInSteps, portionSteps, type Work } from '../../base/slices.js'
 import { boxKind } from '../../protocol/kinds/json-body.js'
 import type { Change } from '../../protocol/log/change.js'
 import type { Replica } from '../../protocol/replica/replica.js'
+import { boxKeyOf, dropBox, findBox, type BoxId } from '../../protocol/sync/forget-boxes.js'
 import type { Row } from './row.js'
 import type { StoredState } from './stored-state.js'
+
+/** Call before the lines of these rows are read, so that those of forgotten boxes are skipped. */
+export function* takeForgottenBoxes(rows: readonly Row[], replica: Replica, stored: StoredState): Work {
+  const news = new Map<string, BoxId>()
+  for (const { runs, forgotten = [] } of rows) {
+    for (const { author, lines } of stored.forgotten.size > 0 ? runs : []) {
+      // A later line means that a member has sent the box again.
+      yield* forEachInSteps(lines, 1, ([seq, text, part]) => {
+        const key = boxKeyOf(author, seq, text, part)
+        if (stored.forgotten.delete(key)) replica.forgottenBoxes.delete(key)
+      })
+    }
+    yield* forEachInSteps(forgotten, 1, (id) => {
+      const key = boxKeyOf(...id)
+      stored.forgotten.add(key)
+      news.set(key, id)
+    })
+  }
+  yield* forEachInSteps(news, 5, ([key, id]) => {
+    if (!stored.forgotten.has(key) || replica.forgottenBoxes.has(key)) return
+    replica.forgottenBoxes.add(key)
+    const box = findBox(replica.log, id)
+    if (box !== undefined) dropBox(replica, box)
+  })
+}
 
 /** `rows` are the whole log, and the replica has read them. */
 export function* dropForgottenBoxes(rows: readonly Row[], replica: Replica, stored: StoredState): Work {
@@ -24,11 +50,7 @@ export function* dropForgottenBoxes(rows: readonly Row[], replica: Replica, stor
       passedTo = change.arrival
       return portion.push(change) < portionSteps
     })
-    for (const box of portion.filter(isForgotten)) {
-      const { name } = box
-      replica.drop(box)
-      replica.removeEmpty(name)
-    }
+    for (const box of portion.filter(isForgotten)) dropBox(replica, box)
     yield portion.length
   }
 }

@@ -7,6 +7,7 @@ import { jsonOf } from '../../protocol/lives/timeline.js'
 import type { Author } from '../../protocol/log/author.js'
 import type { Change } from '../../protocol/log/change.js'
 import type { Replica } from '../../protocol/replica/replica.js'
+import { boxKeyOf, type BoxId } from '../../protocol/sync/forget-boxes.js'
 import type { StoredState } from './stored-state.js'
 import { ownerOf } from './owner.js'
 import {
@@ -51,7 +52,9 @@ export class RowPacker {
   *missing(stored: StoredState, calls: Call[]): Work<string[]> {
     const rows = new RowBuilder(() => this.#head())
     const [claims, extensions] = yield* this.#addChanges(rows, stored)
-    return rows.isEmpty && claims.length + extensions.length + calls.length === 0 ? [] : rows.end(claims, extensions, calls)
+    const forgotten = this.#takeForgotten(stored)
+    const isEmpty = rows.isEmpty && claims.length + extensions.length + calls.length + forgotten.length === 0
+    return isEmpty ? [] : rows.end(claims, extensions, calls, forgotten)
   }
 
   /** Returns the rows of a compaction: the `carried` runs, the calls, and all of memory. `stored` must be new. */
@@ -113,6 +116,10 @@ export class RowPacker {
     const headOf = (): RunHead => ({ author: author.id, kind: name.kind, timeline: this.timelineOf(author), seal: field })
     // A seal or a timeline may grow between two slices, and then begins another run.
     rows.add(field ?? `${author.id} ${name.kind} ${author.timeline?.starts.at(-1)?.[0]}`, headOf, line)
+    if (replica.forgottenBoxes.size + stored.forgotten.size > 0) {
+      // A member may have sent a forgotten box again.
+      for (const boxes of [replica.forgottenBoxes, stored.forgotten]) boxes.delete(boxKeyOf(author.id, seq, name.text, part))
+    }
     if (known !== null) stored.ends.set(keyOf(name.kind, name.text), known)
     this.#hasExpiries ||= (known ?? expire) !== null
     this.hasEmitted ||= kind.isEvent === true && author === replica.own
@@ -134,6 +141,15 @@ export class RowPacker {
       for (const [from, to] of held.ranges()) covered.take(from, to, Infinity)
     }
     return claims
+  }
+
+  #takeForgotten(stored: StoredState): BoxId[] {
+    const { erasures, forgottenBoxes } = this.replica
+    if (stored.erasures === erasures.count) return []
+    stored.erasures = erasures.count
+    const keys = [...forgottenBoxes].filter((key) => !stored.forgotten.has(key))
+    for (const key of keys) stored.forgotten.add(key)
+    return keys.map((key) => parseJson(key) as BoxId)
   }
 
   /** A duplicate can extend a name, and a name extends the markers of its deletion. Neither stores a change. */

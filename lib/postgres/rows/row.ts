@@ -8,6 +8,7 @@ import type { TimelineJson } from '../../protocol/lives/timeline.js'
 import type { Expire } from '../../protocol/log/expire-time.js'
 import type { Seq } from '../../protocol/log/seq-set.js'
 import type { Identity } from '../../protocol/signed/identity.js'
+import type { BoxId } from '../../protocol/sync/forget-boxes.js'
 import type { SealField } from '../../protocol/wire/message.js'
 
 /** A change. `known` is its name's expiry at the writing server, and `place` its position in the seal. */
@@ -46,7 +47,7 @@ export type RowHead = {
   isCompaction?: true | undefined
 }
 
-export type Row = RowHead & { runs: Run[]; claims?: Claim[]; extensions?: Extension[]; calls?: Call[] }
+export type Row = RowHead & { runs: Run[]; claims?: Claim[]; extensions?: Extension[]; calls?: Call[]; forgotten?: BoxId[] }
 
 /** A row ends at about this size, so that parsing it does not block the event loop. */
 const rowCharsMax = 128_000
@@ -96,8 +97,9 @@ export class RowBuilder {
   }
 
   /** Returns the JSON of all rows: at least one. */
-  end(claims: Claim[], extensions: Extension[], calls: Call[]): string[] {
-    this.#endRow({ claims, ...extensions.length > 0 && { extensions }, ...calls.length > 0 && { calls } })
+  end(claims: Claim[], extensions: Extension[], calls: Call[], forgotten: BoxId[] = []): string[] {
+    const lists = Object.entries({ extensions, calls, forgotten }).filter(([, { length }]) => length > 0)
+    this.#endRow({ claims, ...Object.fromEntries(lists) })
     return this.#rows
   }
 

@@ -14,6 +14,10 @@ export class StoredState {
   readonly ends = new Map<string, Expire>()
   /** The authors in the log that this server does not follow. Memory lacks their changes. */
   readonly unfollowed = new Set<string>()
+  /** The boxes that the log has forgotten, by `boxKeyOf`. */
+  readonly forgotten = new Set<string>()
+  /** `ErasureCounts.count` when the log last got all forgotten boxes. */
+  erasures = -1
   /** The arrivals above `passedTo` that the log has. */
   readonly #later = new Set<number>()
   readonly #held = new Map<Author, SeqSet>()

@@ -46,6 +46,29 @@ export const compactions = {
     assert.deepEqual([await largeAt(a), await largeAt(b), await largeAt(await fleet.server())], [1, 1, 1])
   },
 
+  async 'loads no deleted value of a group when its server has closed'(fleet) {
+    const server = await fleet.server()
+    const { remove, largeAt } = await groupAt(fleet, server)
+    await remove('one')
+    await server.close()
+    assert.equal(await largeAt(await fleet.server()), 1)
+  },
+
+  async 'loads no deleted value of a group when its server has died before a compaction'(fleet) {
+    const [dead, other] = [await fleet.server(), await fleet.server()]
+    const { remove, largeAt } = await groupAt(fleet, dead)
+    for (const server of [dead, other]) await server.open(groupRoom)
+    await remove('one')
+    await fleet.sleep(500)
+    dead.detour = broken
+    const [next, bytes] = [await fleet.server(), await logBytes(fleet)]
+    await other.feed.poll().then(() => fleet.sleep(500))
+    assert.deepEqual([await largeAt(next), await largeAt(other)], [1, 1])
+    await next.close()
+    assert.ok(await logBytes(fleet) < bytes - 9_000, 'the next server has removed it from the table')
+    dead.detour = direct
+  },
+
   async "removes a group's value from the table when it is deleted within a compaction"(fleet) {
     const server = await fleet.server()
     const { bob, remove, largeAt } = await groupAt(fleet, server)
