@@ -116,14 +116,18 @@ export class RowPacker {
     const headOf = (): RunHead => ({ author: author.id, kind: name.kind, timeline: this.timelineOf(author), seal: field })
     // A seal or a timeline may grow between two slices, and then begins another run.
     rows.add(field ?? `${author.id} ${name.kind} ${author.timeline?.starts.at(-1)?.[0]}`, headOf, line)
-    if (replica.forgottenBoxes.size + stored.forgotten.size > 0) {
-      // A member may have sent a forgotten box again.
-      for (const boxes of [replica.forgottenBoxes, stored.forgotten]) boxes.delete(boxKeyOf(author.id, seq, name.text, part))
-    }
+    this.#remember(stored, change)
     if (known !== null) stored.ends.set(keyOf(name.kind, name.text), known)
     this.#hasExpiries ||= (known ?? expire) !== null
     this.hasEmitted ||= kind.isEvent === true && author === replica.own
     return line.length
+  }
+
+  /** A member may have sent a forgotten box again. */
+  #remember({ forgotten }: StoredState, { author, seq, name, part }: Change): void {
+    const { forgottenBoxes } = this.replica
+    if (forgottenBoxes.size + forgotten.size === 0) return
+    for (const boxes of [forgottenBoxes, forgotten]) boxes.delete(boxKeyOf(author.id, seq, name.text, part))
   }
 
   private timelineOf({ timeline }: Author): RunHead['timeline'] {
