@@ -2,6 +2,7 @@
  * Implements the option `signal`. An abort rejects a wait with the signal's reason, and ends a
  * subscription. Whatever has ended, for any reason, leaves no listener on the signal.
  */
+import { misuse } from './errors.js'
 import { call, check, checkOptions, hasCalls, span, type Rule, type Rules } from './option-rules.js'
 import { ignore } from './pull.js'
 
@@ -30,6 +31,11 @@ export const abortSignal: Rule = ['an AbortSignal', (value) => hasCalls(value, [
 export function signalIn(options: Ending, callee: string): AbortSignal | undefined {
   checkOptions(options, { signal: abortSignal }, callee)
   return options.signal
+}
+
+/** Throws if `on` or `once` gets a signal. Otherwise their listener would outlive the abort without a word. */
+export function refuseSignal(callee: string, options: unknown): void {
+  if ((options as Ending | null)?.signal !== undefined) throw misuse(`${callee} takes no signal: call off to remove the listener`)
 }
 
 /** Validates the options of a wait, and throws the reason of a signal that is aborted already. `own` has the further options. */

@@ -29,9 +29,10 @@ function routes(): string[] {
   return caught(/(?:\b(?:atPath|named|nameIn)\((?:request, )?|path\[0\] === )'(\w+)'/g, sources).map((name) => `/${name}`)
 }
 
-/** Whether users see a symbol. */
+/** Whether users can use a symbol. */
 function isPublic(symbol: TypeScript.Symbol): boolean {
   const isHidden = (node: TypeScript.Declaration): boolean => {
+    if (ts.isPropertyDeclaration(node) && node.type?.kind === ts.SyntaxKind.NeverKeyword) return true
     return (ts.getCombinedModifierFlags(node) & ts.ModifierFlags.NonPublicAccessibilityModifier) !== 0
   }
   const isInternal = symbol.getJsDocTags().some(({ name }) => name === 'internal')

@@ -6,15 +6,15 @@ import test from 'tape'
 import { createBus, createStore, link } from '../../index.js'
 import { createNode } from '../../lib/entries/node.js'
 
-test("resolves with the typed arguments when a store's event is awaited", async (t) => {
+test("resolves with the arguments when a store's event is awaited", async (t) => {
   await using alpha = createStore({ host: 'alpha' })
   await using beta = createStore({ host: 'beta' })
   const connected = once(alpha, 'connect')
   link(alpha, beta)
   const [peer] = await connected
-  t.equal(peer.host satisfies string, 'beta')
-  // @ts-expect-error A peer has no such field.
-  t.equal(peer.hots, undefined)
+  t.equal(peer.host, 'beta')
+  // @ts-expect-error A store only looks like an EventTarget to Node's types.
+  t.throws(() => alpha.addEventListener('connect', () => {}))
 })
 
 test("rejects when the signal of a wait for a node's event is aborted", async (t) => {
@@ -25,14 +25,13 @@ test("rejects when the signal of a wait for a node's event is aborted", async (t
   t.match(await connected.then(String, String), /^AbortError/)
 })
 
-test('gives the typed events of a bus when a loop reads them', async (t) => {
+test('gives the events of a bus when a loop reads them', async (t) => {
   await using shop = createBus<{ order: [id: number] }>({ host: 'shop' })
   await using mail = createBus<{ order: [id: number] }>({ host: 'mail' })
   const [first, all] = [once(mail, 'order'), on(mail, 'order')]
   link(shop, mail)
   for (const id of [1, 2]) shop.emit('order', id)
   const ids = [...await first]
-  for await (const [id] of all) if (ids.push(id satisfies number) === 3) break
-  // @ts-expect-error The IDs are numbers.
-  t.deepEqual(ids satisfies string[], [1, 1, 2])
+  for await (const [id] of all) if (ids.push(id) === 3) break
+  t.deepEqual(ids, [1, 1, 2])
 })

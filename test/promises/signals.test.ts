@@ -138,6 +138,15 @@ const waits: Sorts<(options: Ending) => Promise<unknown>> = {
     room.counter('calls').increment()
     return (options) => room.settled(options)
   }),
+  'drained of a bus': sort(() => createGossip({ host }), (gossip) => {
+    const bus = createBus({ gossip, bufferMax: 1 })
+    bus.emit('order')
+    return (options) => bus.drained(options)
+  }),
+  'drained of a flood': sort(() => createFlood({ host, capacity: 1 }), (flood) => {
+    flood.append('order')
+    return (options) => flood.drained(options)
+  }),
   'read of a counter': sort(storeWithWrite, (store) => (options) => store.counter('calls').read({ peers: 1, ...options }))
 }
 
@@ -305,6 +314,20 @@ test('leaves no listener on the signal of replicate when the peer ends the conne
   await store.ready()
   await Promise.all([beta.close(), ended])
   t.equal(listenersOf(signal), 0)
+})
+
+test('throws, and adds no listener, when on or once gets a signal', async (t) => {
+  await using gossip = createGossip({ host })
+  const [store, bus] = [createStore({ gossip }), createBus({ gossip, echo: true })]
+  const { signal } = new AbortController()
+  const calls = [[store, 'on'], [store, 'once'], [bus, 'on'], [bus, 'once'], [store.counter('calls'), 'on']] as const
+  for (const [emitter, method] of calls) {
+    const add = Reflect.get(emitter, method) as (...args: unknown[]) => unknown
+    t.equal(thrown(() => add.call(emitter, 'change', () => t.fail('it was called'), { signal })), 'ERR_OPTION')
+  }
+  store.counter('calls').increment()
+  bus.emit('change')
+  await turn()
 })
 
 /** `open` has the peer's ports whose other end is not closed. */

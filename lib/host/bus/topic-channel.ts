@@ -1,6 +1,7 @@
 /**
  * Publishes and subscribes to the events of one topic, for floods and buses.
  */
+import { signalIn, untilAbort, type Ending } from '../../base/abort.js'
 import { closedError, GossipError, misuse, shown } from '../../base/errors.js'
 import { Delivery } from '../../protocol/events/delivery.js'
 import { emit } from '../../protocol/events/emit.js'
@@ -76,8 +77,10 @@ export class TopicChannel {
   }
 
   /** Resolves once `emit` would return true, or this channel is closed. */
-  drained(): Promise<void> {
-    return this.events.drained(this.#topic, () => this.#isClosed)
+  drained(options: Ending | undefined): Promise<void> {
+    const start = (): Promise<void> => this.events.drained(this.#topic, () => this.#isClosed)
+    const withOptions = async (given: Ending): Promise<void> => await untilAbort(signalIn(given, 'drained'), start)
+    return options === undefined ? start() : withOptions(options)
   }
 
   close(): void {

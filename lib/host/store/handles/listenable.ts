@@ -2,7 +2,7 @@
  * Defines the base class of all handles, such as the result of `store.counter(name)`. It reads a
  * name's value, and subscribes to its changes.
  */
-import { subscribeUntil, type Ending, type Subscribe } from '../../../base/abort.js'
+import { refuseSignal, subscribeUntil, type Ending, type Subscribe } from '../../../base/abort.js'
 import { check } from '../../../base/option-rules.js'
 import type { Rule } from '../../../base/option-rules.js'
 import { misuse, type GossipError } from '../../../base/errors.js'
@@ -77,6 +77,7 @@ export abstract class Listenable<K extends Kind, Value> extends Shown {
    */
   on(event: 'change', listener: ValueListener<Value>): this {
     check('the event of a name', change, event)
+    refuseSignal('on', arguments[2])
     this.store.valueListeners.add(this.key, listener, { source: this })
     return this
   }
