@@ -68,6 +68,10 @@ export class RoomLogJournal implements Journal {
     else this.#room.log.noteCall(identity, isFollowed)
   }
 
+  unfollowedAuthors(): Iterable<string> {
+    return this.#room?.log.unfollowed ?? []
+  }
+
   scrub(done: Done): void {
     this.#queue((log) => log.scrub()).finally(() => this.#refill()).then(() => done(null), done)
   }

@@ -25,13 +25,29 @@ async function openFollowing(fleet: Fleet, follow: (typeof ann)[]) {
 export const rollouts = {
   async 'keeps the lines of an identity that is missing from the list through all compactions'(fleet) {
     await storeAnnsWrite(fleet)
-    const { store, follows } = await openFollowing(fleet, [])
-    assert.throws(() => follows.prune(), /ERR_OPTION.*block/)
+    const { store } = await openFollowing(fleet, [])
     for (const days of [0, 8]) {
       fleet.jumpedMs += days * 24 * hour
       await store.compact()
       assert.equal(await fleet.newcomer(await fleet.server(), 'signed'), 'x')
     }
+  },
+
+  async 'frees the lines of an identity that is missing from the list when it is pruned'(fleet) {
+    await storeAnnsWrite(fleet)
+    const listing = await openFollowing(fleet, [ann])
+    assert.deepEqual(listing.follows.prune(), [])
+    const { store, follows } = await openFollowing(fleet, [])
+    assert.deepEqual([follows.prune(), follows.prune()], [[ann], []])
+    await store.settled({ disk: true })
+    await fleet.soon(() => listing.store.set('s').size === 0)
+    for (const days of [0, 8]) {
+      fleet.jumpedMs += days * 24 * hour
+      await store.compact()
+    }
+    follows.follow(ann)
+    await store.settled({ disk: true })
+    assert.equal((await openFollowing(fleet, [ann])).store.set('s').size, 0)
   },
 
   async 'keeps the lines of a blocked identity for a week of compactions'(fleet) {
