@@ -59,7 +59,7 @@ export async function startPub(setting: Setting, label: string, given: HostOptio
     createStream(user) {
       if (!users.includes(user)) users.push(user)
       const server = servers[users.indexOf(user) % servers.length] as Rooms
-      return server.createStream({ allow: true, id: user.label })
+      return server.createStream({ allow: true, user: user.label })
     }
   }
 }
