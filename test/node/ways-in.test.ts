@@ -21,7 +21,7 @@ import { join, storeAt } from '../support/stores.js'
 
 type Visitor = Store | Client
 type Visit = { hub: Store; visitor: Visitor; node?: GossipNode; isRefused(): boolean }
-type Way = (t: Test, authorize: (peer: Parameters<Authorize>[0]) => Rights) => Promise<Visit>
+type Way = (t: Test, authorize: Authorize) => Promise<Visit>
 
 const ignore = (): void => {}
 
@@ -111,7 +111,8 @@ const stores: Record<string, Way> = {
     ).on('refused', ignore)
     return storeVisit(hub, node.store, node)
   },
-  'a node without the right server': async (t, authorize) => nodeVisit(t, (peer) => ({ server: false, ...authorize(peer) })),
+  'a node without the right server': async (t, authorize) =>
+    nodeVisit(t, (peer) => ({ server: false, ...authorize(peer) as Rights })),
   'a page with rooms': async (t, authorize) => {
     const [hub, address] = await roomAt(t, authorize, false)
     const rooms = closed(t, await createRooms({ host: 'visitor', journal: scratchFolder() }))
@@ -127,7 +128,7 @@ const stores: Record<string, Way> = {
   }
 }
 
-async function arrive(t: Test, way: Way, rights: Rights): Promise<Visit> {
+async function arrive(t: Test, way: Way, rights: Rights | true): Promise<Visit> {
   const visit = await way(t, () => rights)
   const open = registerOf(visit.visitor, 'open')
   open.subscribe(ignore)
@@ -177,6 +178,9 @@ const rows: [title: string, rights: Rights, refused: Act, allowed?: Act][] = [
     remove('set', 'tags'),
     remove('counter', 'votes')
   ],
+  ['sets left out', { write: true }, tag('new'), vote(1)],
+  ['expire left out', { write: true, sets: true, delete: true }, expire('new'), remove('set', 'tags')],
+  ['delete left out', { write: true, expire: true }, remove('counter', 'votes'), expire('new')],
   ['the default of server', { write: true }, write('_server/new', 'text'), vote(1)]
 ]
 
@@ -217,7 +221,7 @@ for (const [name, way] of Object.entries(stores)) {
   })
 
   testTogether(`binds a reset and a clear of ${name} like a decrement and a removal`, async (t) => {
-    const rights: Rights = { write: ({ amount = 0, action }) => Math.abs(amount) <= 1 && action !== 'remove' }
+    const rights: Rights = { write: ({ amount = 0, action }) => Math.abs(amount) <= 1 && action !== 'remove', sets: true }
     const acts: Act[] = [(store) => (store as Store).counter('votes').reset(), (store) => (store as Store).set('tags').clear()]
     for (const act of acts) t.deepEqual(await outcomeOf(await arrive(t, way, rights), act), [true, false])
   })
@@ -257,10 +261,10 @@ testTogether('binds another server only by the names that it writes, unless its 
   t.deepEqual(await outcomeOf(await arrive(t, server, rights), write('open', 'other')), [true, false])
 })
 
-testTogether('grants sets, expire and delete to a store, and not to a client, when authorize leaves them out', async (t) => {
+testTogether('grants sets, expire and delete to a store, and not to a client, when authorize returns true', async (t) => {
   for (const [way, isRefused] of [[clients['a client'], true], [stores['a page with a store'], false]] as const) {
     for (const act of [tag('new'), expire('new'), remove('counter', 'votes')])
-      t.deepEqual(await outcomeOf(await arrive(t, way as Way, { write: true }), act), [isRefused, !isRefused])
+      t.deepEqual(await outcomeOf(await arrive(t, way as Way, true), act), [isRefused, !isRefused])
   }
 })
 
@@ -307,13 +311,33 @@ test('refuses nothing of a store that was away while its counter expired', (t) =
   t.end()
 })
 
-test('sees no removal when a store starts an expired set again', (t) => {
-  const { clock, hub, visitor, refusals } = timedVisit({ write: ({ action }) => action !== 'remove', expire: true })
-  hub.set('tags').add('old', { expire: clock.date() + 10_000 })
+test('judges only the new add when a store starts an expired set again', (t) => {
+  const write: Rights['write'] = ({ name, action, element }) => name === 'tags' && action === 'add' && element === 'new'
+  const { clock, hub, visitor, refusals } = timedVisit({ write, sets: true, expire: true })
+  for (const name of ['tags', 'others']) hub.set(name).add('old', { expire: clock.date() + 10_000 })
+  const { expire } = hub.explain('others')[0] ?? {}
   clock.run(12_000)
   visitor.set('tags').add('new', { expire: clock.date() + 10_000 })
   clock.run(1_000)
   t.deepEqual([[...hub.set('tags').value], refusals], [['new'], []])
+  visitor.set('others').add('new', { expire: 'never' })
+  clock.run(1_000)
+  t.deepEqual([hub.set('others').size, hub.explain('others')[0]?.expire], [0, expire], 'the rule still binds that add')
+  t.end()
+})
+
+test('warns once of a right that is left out, and takes the write when that right is granted', (t) => {
+  const warnings = t.capture(process, 'emitWarning')
+  const rights: Rights = { write: true, expire: false }
+  const { clock, hub, visitor } = timedVisit(rights)
+  visitor.counter('votes').increment(1, { expire: clock.date() + 60_000 })
+  for (const element of ['one', 'two']) visitor.set('tags').add(element)
+  clock.run(1_000)
+  t.deepEqual(warnings().map(({ args: [text] }) => /Add (\w+): true/.exec(String(text))?.[1]), ['sets'])
+  rights.sets = true
+  hub.reauthorize()
+  clock.run(10_000)
+  t.equal(hub.set('tags').size, 2)
   t.end()
 })
 

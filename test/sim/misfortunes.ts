@@ -14,7 +14,7 @@ const minute = 60_000
 const misfortunes: Record<string, HostOptions> = {
   'refuses all writes': { authorize: () => ({ write: false }) },
   'refuses some writes': { authorize: () => ({ write: ({ name }) => !/[37]$/.test(name) }) },
-  'refuses relayed writes': { authorize: () => ({ relay: false }) },
+  'refuses relayed writes': { authorize: () => ({ relay: false, sets: true, expire: true, delete: true }) },
   'hides some names': { authorize: () => ({ read: ({ name }) => !/[258]$/.test(name) }) },
   'is full': { limits: { cellsMax: 100 } },
   'has small quotas': { limits: { authorBytesMax: 30_000 } },

@@ -127,7 +127,9 @@ export const present: Case[] = [{
   name: 'stops the heartbeats of presence, and says so, until the pub grants the right',
   async play(t, world) {
     let hasRight = false
-    const { pub, ann, bob } = await world.pair({ pub: { authorize: ({ id }) => ({ write: hasRight || id !== 'ann' }) } })
+    const { pub, ann, bob } = await world.pair({
+      pub: { authorize: ({ id }) => ({ write: hasRight || id !== 'ann', expire: true }) }
+    })
     const errors: unknown[] = []
     let writes = 0
     ann.store.on('error', (error) => errors.push(error)).on('change', () => writes++)
@@ -147,7 +149,9 @@ export const present: Case[] = [{
   name: 'keeps presence when the pub refuses another name',
   needs: 'rights by name at a relay',
   async play(t, world) {
-    const { ann, bob } = await world.pair({ pub: { authorize: () => ({ write: ({ name }) => name !== 'salary' }) } })
+    const { ann, bob } = await world.pair({
+      pub: { authorize: () => ({ write: ({ name }) => name !== 'salary', expire: true }) }
+    })
     ann.store.counter('salary').increment()
     onlineAt(ann).here('Ann')
     await world.run(5 * minute)

@@ -21,7 +21,7 @@ const { url, port, storage, idleMs, ticket, keys } = JSON.parse(process.argv[2] 
 
 async function options(name: string): Promise<RoomOptions> {
   if (name === 'signed') return { signed: await signed({ keys, follow: 'all', device: 'one' }) }
-  return name === 'plain' ? { authorize: () => ({ read: true, write: true }) } : pubOptions(ticket)
+  return name === 'plain' ? { authorize: () => ({ read: true, write: true, sets: true }) } : pubOptions(ticket)
 }
 
 process.on('disconnect', () => process.exit())
