@@ -5,12 +5,13 @@
  * decides, because editors, rsync, `copytruncate` and gzip put the same text into a new inode.
  * Where the files leave it open whether lines are missed or count twice, the result has a doubt.
  */
-import { basename, dirname } from 'node:path'
+import type { Stats } from 'node:fs'
+import { basename } from 'node:path'
 import { markedFilesMax } from '../common/limits.js'
 import type { FileReader } from './file-reader.js'
-import type { LogPath } from './input.js'
+import { statsOrNull } from './file-identity.js'
 import { hasFingerprint, hasInode, mayBeRewriting, sharedStepOf, type FilePosition } from './position.js'
-import { isAlike, isOlder, type OpenedFiles } from './rotation.js'
+import { isAlike, isOlder, unpackedName, type OpenedFiles } from './rotation.js'
 import { windowBytes, type TextFile } from './text-file.js'
 
 /** A file that was counted before. It has a reader while this process keeps it open. */
@@ -42,7 +43,7 @@ type Scan = {
   /** The older files whose names rotation could have made. */
   rotated: readonly TextFile[]
   matches: Matches
-  log: LogPath
+  isLink: boolean
 }
 
 const ifOlder = 'If it has uncounted lines of this log, pipe it into count.'
@@ -53,14 +54,14 @@ const noneMissed: Missed = { missed: [], startAtEnd: new Set(), doubts: [] }
 export async function matchFiles(
   counted: readonly CountedFile[],
   files: OpenedFiles,
-  log: LogPath,
+  isLink: boolean,
   sinceMs: number | null,
   seen: readonly number[] | null
 ): Promise<MatchResult> {
   const { current, older } = files
-  const rotated = older.filter(({ name }) => current !== null && isOlder(name, current.name, log.isLink))
+  const rotated = older.filter(({ name }) => current !== null && isOlder(name, current.name, isLink))
   const matches: Matches = new Map()
-  const scan = { counted, rotated, matches, log }
+  const scan = { counted, rotated, matches, isLink }
   const hasCopy = await matchCounted(scan, files, sinceMs ?? Infinity)
   const [last] = counted
   // The fingerprint alone does not rule out a rotation: a new file may have the same header. The
@@ -73,7 +74,7 @@ export async function matchFiles(
   const isGone = lastFile === undefined || (lastFile !== current && !rotated.includes(lastFile))
   // Version 0.1.0 stored no time. The modification time of the file that it counted replaces it.
   const since = sinceMs ?? lastFile?.stats.mtimeMs ?? Infinity
-  const found = await findMissed(scan, current, last, since)
+  const found = await findMissed(scan, current, last, since, [...files.times.keys()])
   return {
     matches,
     ...found,
@@ -90,7 +91,7 @@ async function lossOf(scan: Scan, current: TextFile, last: CountedFile): Promise
   for (const file of scan.rotated) if (await isSureCopy(file, last, current)) return []
   return [
     `${current.name} was counted up to byte ${offset}, but no readable file in its folder has that text now. ` +
-    'If it was rotated into another folder, name that with --rotated-in. If it was renamed or compressed, put it back as an older file. ' +
+    'If it was rotated into a folder elsewhere, put a symbolic link to that folder next to the log. If it was renamed, put it back. ' +
     'If it was edited or emptied, no exact count is possible.'
   ]
 }
@@ -156,9 +157,9 @@ async function matchCounted(scan: Scan, { current, older, all }: OpenedFiles, si
   return hasCopy
 }
 
-/** Finds files that were created and rotated after `sinceMs`. */
-async function findMissed(scan: Scan, current: TextFile, newest: CountedFile, sinceMs: number): Promise<Missed> {
-  const { counted, rotated, matches, log: { isLink, rotatedIn } } = scan
+/** Finds files that were created and rotated after `sinceMs`. `paths` are those of all older files. */
+async function findMissed(scan: Scan, current: TextFile, newest: CountedFile, sinceMs: number, paths: string[]): Promise<Missed> {
+  const { counted, rotated, matches, isLink } = scan
   const last = newest.position
   const matched = new Set(matches.values())
   const free = rotated.filter((file) => !matched.has(file) && file.stats.mtimeMs > sinceMs)
@@ -166,11 +167,14 @@ async function findMissed(scan: Scan, current: TextFile, newest: CountedFile, si
   const own = free.filter((file) => hasInode(file, last)).slice(0, 1)
   const hasCountedInode = (file: TextFile): boolean => counted.some(({ position }) => hasInode(file, position))
   const others = free.filter((file) => !own.includes(file) && (hasCountedInode(file) || isBornAfter(file, sinceMs)))
-  // A name must have a date, or follow the pattern of the counted files: app.1.log may belong to another process.
+  // app.1.log may belong to another process. So a name needs a date, or a pattern that rotation is seen to use.
   const examples = rotated.filter((file) => matched.has(file))
-  const hasKnownPattern = ({ name, path }: TextFile): boolean => {
-    if (dirname(path) === rotatedIn || /\d{4}-\d\d-\d|\d{8}/.test(name)) return true
+  const isEmptied = (file: TextFile): boolean => current.stats.size === 0 && current.stats.mtimeMs >= file.stats.mtimeMs
+  const hasKnownPattern = (file: TextFile): boolean => {
+    const { name } = file
+    if (/\d{4}-\d\d-\d|\d{8}/.test(name)) return true
     if (examples.length > 0) return examples.some((example) => isAlike(name, example.name))
+    if (isEmptied(file) || paths.some((path) => isAlike(name, basename(path)) && isRetired(path))) return true
     return !matches.has(newest) || name.startsWith(current.name) || (isLink && isAlike(name, current.name))
   }
   const [expected, unexpected] = [others.filter(hasKnownPattern), others.filter((file) => !hasKnownPattern(file))]
@@ -181,10 +185,12 @@ async function findMissed(scan: Scan, current: TextFile, newest: CountedFile, si
   for (const file of originals) if (await isOldCopy(file, scan)) copies.push(file)
   // A renamed file without lines of its own may still get late lines; a copy gets none. If the log
   // still has its inode, nothing was renamed.
-  const mayGrow = others.filter((file) => !originals.includes(file) && (isLink || (!hasInode(current, last) && wasRenamed(file))))
+  const mayGrow = others.filter((file) =>
+    !originals.includes(file) && (isLink || (!hasInode(current, last) && !file.isPacked && wasRenamed(file.stats)))
+  )
   const added = [...originals.filter((file) => !copies.includes(file)), ...mayGrow]
   const doubts = added.filter((file) => !hasKnownPattern(file)).map(({ name }) => {
-    return `${name} is named like an older file of ${current.name}, but may be the log of another program. If it is not, name its folder with --rotated-in.`
+    return `${name} is named like an older file of ${current.name}, but may be the log of another program. If it is not, compress it with gzip.`
   })
   for (const file of copies) {
     const areSure = await Promise.all(counted.map((one) => isSureCopy(file, one, current)))
@@ -263,6 +269,12 @@ function isBornAfter({ stats: { birthtimeMs } }: TextFile, sinceMs: number): boo
 }
 
 /** Whether the file got its name after its last write. A copy gets its name before its text. */
-function wasRenamed({ isPacked, stats: { birthtimeMs, mtimeMs, ctimeMs } }: TextFile): boolean {
-  return !isPacked && birthtimeMs <= mtimeMs && mtimeMs < ctimeMs
+function wasRenamed({ birthtimeMs, mtimeMs, ctimeMs }: Stats): boolean {
+  return birthtimeMs <= mtimeMs && mtimeMs < ctimeMs
+}
+
+/** Whether a file was compressed or renamed, so that it is no program's current log. */
+function isRetired(path: string): boolean {
+  const stats = statsOrNull(path)
+  return unpackedName(path) !== path || (stats !== null && stats.size > 0 && wasRenamed(stats))
 }

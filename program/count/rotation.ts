@@ -1,7 +1,7 @@
 /**
  * Finds and opens the files of a log: the current file, and older files that rotation created.
  */
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import { realpath } from 'node:fs/promises'
 import { basename, dirname, join } from 'node:path'
 import { messageOf } from '../common/exit-codes.js'
@@ -26,7 +26,6 @@ type Query = {
   /** The log's path, which may be a link. */
   path: string
   isLink: boolean
-  rotatedIn?: string | undefined
   /** The previous target of a link, which may be in another folder. */
   before: string | null
   inodes: ReadonlySet<number>
@@ -91,12 +90,21 @@ export function pathsIn(folder: string): string[] {
   }
 }
 
-async function list({ path, isLink, rotatedIn, before, inodes, sinceMs }: Query): Promise<Listing> {
+/** Returns the only subfolder with older files of a log, as with logrotate's `olddir`. Null if such files lie next to the log. */
+export function subfolderOf(path: string): string | null {
+  const [base, paths] = [basename(path), pathsIn(dirname(path))]
+  const hasOlder = (all: string[]): boolean => all.some((one) => isRotated(basename(one), base))
+  if (hasOlder(paths)) return null
+  // Older files next to another log of that name are that log's.
+  const found = paths.filter((folder) => !existsSync(join(folder, base)) && hasOlder(pathsIn(folder)))
+  return found.length === 1 ? found[0] ?? null : null
+}
+
+async function list({ path, isLink, before, inodes, sinceMs }: Query): Promise<Listing> {
   const current = await realpath(path).catch(() => null)
   const base = basename(current ?? before ?? path)
-  const folders = new Set(
-    [dirname(current ?? path), before && dirname(before), rotatedIn].filter((one) => typeof one === 'string')
-  )
+  const subfolder = subfolderOf(current ?? path)
+  const folders = new Set([dirname(current ?? path), before && dirname(before), subfolder].filter((one) => one !== null))
   const files: Listing['files'] = []
   const seen = new Set<number>()
   const times = new Map<string, number>()
@@ -117,7 +125,7 @@ async function list({ path, isLink, rotatedIn, before, inodes, sinceMs }: Query)
   return { current, files, times }
 }
 
-function unpackedName(name: string): string {
+export function unpackedName(name: string): string {
   return name.replace(/\.(gz|zst|xz|bz2|zip)$/, '')
 }
 

@@ -23,7 +23,7 @@ import {
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync, zstdCompressSync } from 'node:zlib'
 import test, { type Test } from 'tape'
@@ -203,46 +203,92 @@ test('counts nothing until it is told to go on when lines may be missing or coun
   }
 })
 
-test('continues exactly when it is told the folder of the rotated files', async (t) => {
-  await hosted(t, 'counting')
+/** Returns an empty log that is rotated as logrotate's copytruncate does it. */
+function copiedLog() {
   const folder = scratchFolder()
-  const [log, old] = [join(folder, 'app.log'), join(folder, 'old')]
+  const log = join(folder, 'app.log')
   const count = async (...flags: string[]): Promise<string> => {
     const { code, out, err } = await run(['count', log, '--host', 'counting', ...flags])
     return code === 0 ? out.trim() : err
   }
-  let turn = 0
-  const rotate = async (added: number): Promise<void> => {
-    const copy = join(old, `app.log.${turn += 1}.gz`)
+  const rotate = async (added: number, copy: string): Promise<void> => {
+    await untilLaterThan(log)
     appendFileSync(log, lines(added))
-    writeFileSync(copy, gzipSync(readFileSync(log)))
+    mkdirSync(dirname(copy), { recursive: true })
+    writeFileSync(copy, copy.endsWith('.gz') ? gzipSync(readFileSync(log)) : readFileSync(log))
     truncateSync(log)
     await untilLaterThan(copy)
   }
-  mkdirSync(old)
-  writeFileSync(log, lines(2))
+  writeFileSync(log, '')
+  return { folder, log, count, rotate }
+}
+
+test('finds the rotated files in a subfolder, unless that has a log of the same name', async (t) => {
+  await hosted(t, 'counting')
+  const { folder, log, count, rotate } = copiedLog()
   await count()
-  await rotate(0)
+  mkdirSync(join(folder, 'other'))
+  for (const name of ['app.log', 'app.log.1']) writeFileSync(join(folder, 'other', name), lines(100))
+  await rotate(4, join(folder, 'old', 'app.log.1.gz'))
   appendFileSync(log, lines(3))
-  await count('--inexact')
-  await rotate(4)
-  await rotate(5)
-  t.match(await count(), /--rotated-in/)
-  t.equal(await count('--rotated-in', old), '9 lines', 'and skips the file that earlier runs have counted')
-  await rotate(6)
-  t.equal(await count('--rotated-in', old), '6 lines')
+  t.equal(await count(), '7 lines')
+  await rotate(5, join(folder, 'old', 'app.log.2'))
+  await rotate(6, join(folder, 'old', 'app.log.3'))
+  t.equal(await count(), '11 lines')
 })
 
-test('counts the copy of a log that was empty when it is told that app.1.log is no other log', async (t) => {
+test('continues exactly when the folder of the rotated files is linked next to the log', async (t) => {
   await hosted(t, 'counting')
-  const folder = scratchFolder()
-  const log = join(folder, 'app.log')
-  const count = ['count', log, '--host', 'counting']
-  writeFileSync(log, '')
-  await says(t, count)
-  writeFileSync(join(folder, 'app.1.log'), lines(4))
-  t.match((await run(count)).err, /--rotated-in/)
-  t.equal(await says(t, [...count, '--rotated-in', folder]), '4 lines')
+  const [{ folder, log, count, rotate }, archive] = [copiedLog(), scratchFolder()]
+  appendFileSync(log, lines(2))
+  await count()
+  await rotate(4, join(archive, 'app.log.1.gz'))
+  await rotate(5, join(archive, 'app.log.2.gz'))
+  t.match(await count(), /symbolic link/)
+  symlinkSync(archive, join(folder, 'old'), 'junction')
+  t.equal(await count(), '9 lines')
+})
+
+test('counts no file of a subfolder again when a run has given that file up', async (t) => {
+  await hosted(t, 'counting')
+  const [{ folder, log, count, rotate }, archive] = [copiedLog(), scratchFolder()]
+  await count()
+  await untilLaterThan(log)
+  appendFileSync(log, lines(2))
+  await count()
+  await rotate(0, join(archive, 'app.log.1.gz'))
+  appendFileSync(log, lines(3))
+  await count('--inexact')
+  symlinkSync(archive, join(folder, 'old'), 'junction')
+  await rotate(4, join(archive, 'app.log.2.gz'))
+  await count('--inexact')
+  await holds(t, 'counting', '/counters/lines', 9)
+})
+
+test('counts the copy of a log that was empty when something shows that app.1.log is no other log', async (t) => {
+  await hosted(t, 'counting')
+  const { folder, log, count, rotate } = copiedLog()
+  const copy = join(folder, 'app.1.log')
+  await count()
+  await rotate(4, copy)
+  appendFileSync(log, lines(3))
+  t.match(await count(), /another program.*gzip/)
+  writeFileSync(`${copy}.gz`, gzipSync(readFileSync(copy)))
+  rmSync(copy)
+  t.equal(await count(), '7 lines', 'it is compressed')
+
+  const idle = copiedLog()
+  await idle.count()
+  await idle.rotate(4, join(idle.folder, 'app.1.log'))
+  t.equal(await idle.count(), '4 lines', 'the log is empty again')
+
+  const old = copiedLog()
+  await old.rotate(100, join(old.folder, 'app.1.log'))
+  await old.count()
+  renameSync(join(old.folder, 'app.1.log'), join(old.folder, 'app.2.log'))
+  await old.rotate(4, join(old.folder, 'app.1.log'))
+  appendFileSync(old.log, lines(1))
+  t.equal(await old.count(), '5 lines', 'an earlier copy was renamed')
 })
 
 test('goes on when an idle log is rotated until its last counted file is deleted', async (t) => {

@@ -198,10 +198,10 @@ export class History {
 
   /**
    * The reasons for a refusal, if no line was destroyed. One is right: when an empty log is copied
-   * to app.1.log, nothing tells that file from the log of another program.
+   * to app.1.log for the first time, nothing may tell that file from the log of another program.
    */
   get wrongDoubts(): string[] {
-    const isRight = (text: string): boolean => this.way === 'copy' && /^app\.\d+\.log.* another program/.test(text)
+    const isRight = (text: string): boolean => this.way === 'copy' && /^app\.\d+\.log .* another program/.test(text)
     return this.wasEmptied ? [] : this.warnings.filter((text) => !text.startsWith('no line has the field') && !isRight(text))
   }
 
