@@ -103,8 +103,8 @@ export function subfolderOf(path: string): string | null {
 async function list({ path, isLink, before, inodes, sinceMs }: Query): Promise<Listing> {
   const current = await realpath(path).catch(() => null)
   const base = basename(current ?? before ?? path)
-  const subfolder = subfolderOf(current ?? path)
-  const folders = new Set([dirname(current ?? path), before && dirname(before), subfolder].filter((one) => one !== null))
+  const target = current ?? path
+  const folders = new Set([dirname(target), before && dirname(before), subfolderOf(target)].filter((one) => one !== null))
   const files: Listing['files'] = []
   const seen = new Set<number>()
   const times = new Map<string, number>()
