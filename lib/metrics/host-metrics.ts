@@ -50,6 +50,7 @@ export class HostMetrics {
   /** When `coherent` last changed. */
   since = Date.now()
   #clockAlarms = 0
+  #listed: PeerView[] | null = null
   readonly #traffic = new PeerTraffic()
   /** Refused inbound links, by reason. Each starts at 0, so that alerts see the first refusal. */
   readonly #refusals = new Map<RefusalReason, number>([...bounds, ...mismatches].map((why) => [why, 0]))
@@ -150,11 +151,16 @@ export class HostMetrics {
     })
   }
 
-  /** The store's peers, and the hosts that a node keeps without expecting them. */
+  /**
+   * The store's peers, and the hosts that a node keeps without expecting them. All metrics of a
+   * scrape share one list, because each peer's `lag` may visit every author.
+   */
   #peers(): PeerView[] {
+    if (this.#listed !== null) return this.#listed
+    queueMicrotask(() => this.#listed = null)
     const peers = this.core.peers()
     const hosts = new Set(peers.map(({ host }) => host))
-    return [...peers, ...this.node?.peers().filter(({ host }) => !hosts.has(host)) ?? []]
+    return this.#listed = [...peers, ...this.node?.peers().filter(({ host }) => !hosts.has(host)) ?? []]
   }
 }
 

@@ -40,8 +40,9 @@ class SharedMetric {
 
   async get(): Promise<object> {
     const sums = new Map<string, { labels: Labels; value: number }>()
-    for (const host of this.hosts.values()) {
-      const reading = await host.read()
+    // No host waits for another, so a scrape reads all metrics of a host at the same moment.
+    const hosts = await Promise.all([...this.hosts.values()].map(async (host) => [host, await host.read()] as const))
+    for (const [host, reading] of hosts) {
       for (const sample of Array.isArray(reading) ? reading : [{ labels: {}, value: reading }]) {
         if (sample.value === null) continue
         const labels = { ...sample.labels, ...host.labels }

@@ -1,6 +1,7 @@
 /**
  * Tests `collectMetrics` with the real client library, under its present and its former name.
  */
+import { mock } from 'node:test'
 import * as client from '@prometheus-io/client'
 import * as former from 'prom-client'
 import test from 'tape'
@@ -140,4 +141,15 @@ test('throws, and adds nothing, when an argument is wrong', (t) => {
     refuses(t, () => collectMetrics(host as unknown as Store, { register }), 'ERR_OPTION', 'no store')
   t.deepEqual(register.getMetricsAsArray(), [])
   t.end()
+})
+
+test('lists the peers of each host once for a scrape, and anew for the next', async (t) => {
+  const [clock, register] = [new Clock(), new client.Registry()]
+  const stores = storesAt(clock, 'alpha', 'beta')
+  const spies = stores.map((store) => mock.method(store.core, 'peers'))
+  for (const store of stores) collectMetrics(store, { register })
+  t.deepEqual(await samples(register, 'peer_connected'), [])
+  t.deepEqual(spies.map((spy) => spy.mock.callCount()), [1, 1])
+  stores[1].expect('gamma')
+  t.deepEqual(await samples(register, 'peer_connected'), ['{peer="gamma",host="beta"} 0'])
 })
