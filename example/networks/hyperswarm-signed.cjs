@@ -6,7 +6,6 @@
 'use strict'
 const Hyperswarm = require('hyperswarm')
 const createTestnet = require('hyperdht/testnet')
-// As installed: require('pull-gossip'), require('pull-gossip/signed') and require('pull-gossip/stream').
 const { createStore } = require('pull-gossip')
 const { identityOf, signed } = require('pull-gossip/signed')
 const { replicate } = require('pull-gossip/stream')

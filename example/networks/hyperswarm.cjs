@@ -6,7 +6,6 @@
 'use strict'
 const Hyperswarm = require('hyperswarm')
 const createTestnet = require('hyperdht/testnet')
-// As installed: require('pull-gossip') and require('pull-gossip/stream').
 const { createStore } = require('pull-gossip')
 const { replicate } = require('pull-gossip/stream')
 

@@ -7,7 +7,6 @@ import { createLibp2p } from 'libp2p'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
 import { yamux } from '@libp2p/yamux'
-// As installed: 'pull-gossip' and 'pull-gossip/stream'.
 import { createStore } from 'pull-gossip'
 import { replicate } from 'pull-gossip/stream'
 

@@ -7,7 +7,6 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { createServer } from 'node:net'
-// As installed: 'pull-gossip' and 'pull-gossip/stream'.
 import { createStore } from 'pull-gossip'
 import { replicate } from 'pull-gossip/stream'
 

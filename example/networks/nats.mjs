@@ -4,7 +4,6 @@
  *     node nats.mjs nats://127.0.0.1:4222
  */
 import { connect, createInbox } from 'nats'
-// As installed: 'pull-gossip/node'.
 import { createNode } from 'pull-gossip/node'
 
 /** One end of a connection: it hears what is published to `inbox`, and publishes to the inbox of the other end. An empty message is the end. */

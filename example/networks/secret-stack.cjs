@@ -9,7 +9,6 @@ const { once } = require('node:events')
 const { createServer } = require('node:net')
 const SecretStack = require('secret-stack')
 const pull = require('pull-stream')
-// As installed: require('pull-gossip').
 const { createStore } = require('pull-gossip')
 
 const gossip = {
