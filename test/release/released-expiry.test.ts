@@ -52,6 +52,22 @@ forEachRelease('sliding expiries beside hosts', (project, version) => {
     })
   }
 
+  test(`gets ready while a host of ${version} keeps creating values with an expiry`, async (t) => {
+    const { fleet, ann, bob, count } = await mixedMesh(t, project)
+    await count(ann, 100)
+    await fleet.time.run(2 * hour)
+    await fleet.leave(bob, 'is cut off')
+    const stores: Store[] = []
+    for (const host of [ann, bob]) await fleet.use(host, (store) => stores.push(store))
+    const [writer, reader] = stores as [Store, Store]
+    fleet.connect(bob)
+    for (let i = 0; i < 1_000 && !reader.coherent; i += 1) {
+      writer.counter(`visitor ${i}`).increment(1, { expire: fleet.time.date() + hour })
+      await fleet.time.run(1)
+    }
+    t.ok(reader.coherent)
+  })
+
   for (const restarts of [false, true]) {
     test(`adds no expired count to a new use at ${version} when a host returns${restarts ? ' after a restart' : ''}`, async (t) => {
       const { fleet, ann, bob, count, totals } = await mixedMesh(t, project)

@@ -15,20 +15,23 @@ export class WholeValueRequests {
   readonly #unsent: [kind: string, name: string][] = []
   /** The timestamp of the ping behind the last request. */
   #pingAt = 0
+  /** Whether a claim has ended the catch-up. Requests for later names would never end beside a busy peer. */
+  #isListComplete = false
 
   constructor(private readonly session: Session) {}
 
   /** Call for a change with an expiry, which such a peer has sent before its first claim. */
   add(kind: string, text: string): void {
     const key = `${kind} ${text}`
-    if (!isDeletable(kind) || this.#listed.has(key)) return
+    if (this.#isListComplete || !isDeletable(kind) || this.#listed.has(key)) return
     this.#listed.add(key)
     this.#unsent.push([kind, text], [markerKindOf(kind), text])
     this.session.wake()
   }
 
-  /** Whether a claim that comes now follows all the answers. */
-  get isAnswered(): boolean {
+  /** Handles a claim, and returns whether it follows all the answers. */
+  claimed(): boolean {
+    this.#isListComplete = true
     return this.#unsent.length === 0 && this.session.heartbeat.echoedTo >= this.#pingAt
   }
 
