@@ -200,3 +200,20 @@ test('refuses to add to an expired distinct count, which only extend brings back
   t.equal(visitors.value, 1)
   t.end()
 })
+
+test('still frees expired values after a clock has jumped ahead and back while a host without a journal was cut off', (t) => {
+  const pair = new Pair()
+  let aheadMs = 0
+  pair.stop()
+  pair.edge = storeAt(pair.clock, 'job', { limits, expect: ['hub'], now: () => pair.clock.date() + aheadMs })
+  pair.connect()
+  pair.count(pair.edge, 1)
+  pair.cut()
+  aheadMs = 1_000 * hour
+  pair.clock.run(2 * minute)
+  aheadMs = 0
+  pair.connect()
+  pair.count(pair.edge, 1, 3 * hour, 'later')
+  t.equal(pair.edge.statistics().cells, 0)
+  t.end()
+})
