@@ -4,6 +4,7 @@
  */
 import { atOnce } from '../../base/slices.js'
 import { offlineReplica } from '../../journal/renew/offline-replicas.js'
+import { boxKind } from '../../protocol/kinds/json-body.js'
 import { lastOf, readTimeline, type TimelineJson } from '../../protocol/lives/timeline.js'
 import { SeqSet } from '../../protocol/log/seq-set.js'
 import { buildRaw, type RawCell } from '../../protocol/persistence/raw-entries.js'
@@ -27,17 +28,23 @@ export function entriesOf(rows: readonly Row[], owner: string, life: string): Ma
   return entries
 }
 
-/** Returns the last line of each cell whose name is not over. */
+/** Returns the last line of each cell whose name is not over, unless it is a forgotten box. */
 function cellsOf(rows: readonly Row[]): RawCell[] {
   const { lifetimes } = offlineReplica({ host: 'copy', limits: rows.findLast(({ expiry }) => expiry !== undefined)?.expiry })
   const expiries = new LineExpiries(lifetimes)
   atOnce(expiries.fold(rows))
   const cells = new Map<string, RawCell>()
-  for (const { kind, author, seal, lines } of rows.flatMap(({ runs }) => runs)) {
-    for (const line of lines) {
-      const cell = { ...fieldsOf(line), kind, author, seal, end: expiries.endOf(line) }
-      const key = JSON.stringify([kind, cell.text, cell.part, author])
-      if (!lifetimes.isPast(kind, undefined, cell.end) && cell.seq >= (cells.get(key)?.seq ?? 0)) cells.set(key, cell)
+  for (const { runs, forgotten = [] } of rows) {
+    for (const { kind, author, seal, lines } of runs) {
+      for (const line of lines) {
+        const cell = { ...fieldsOf(line), kind, author, seal, end: expiries.endOf(line) }
+        const key = JSON.stringify([kind, cell.text, cell.part, author])
+        if (!lifetimes.isPast(kind, undefined, cell.end) && cell.seq >= (cells.get(key)?.seq ?? 0)) cells.set(key, cell)
+      }
+    }
+    for (const [author, seq, text, part] of forgotten) {
+      const key = JSON.stringify([boxKind, text, part, author])
+      if (cells.get(key)?.seq === seq) cells.delete(key)
     }
   }
   return [...cells.values()]
