@@ -54,7 +54,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'expired changes join the next use of their name',
     sort: 'stores',
-    seed: 5,
+    seed: 62,
     patch: replace('which changes are of an earlier use', () => () => false)
   },
   {
