@@ -2,8 +2,8 @@
  * Gives a group a new link, shows the progress, and then asks the owner to send the link.
  */
 import { useValue } from 'pull-gossip/react'
-import { useEffect, useState } from 'react'
-import { ask, Invitation, tell, useStored } from './widgets.jsx'
+import { useEffect, useReducer, useState } from 'react'
+import { ask, Invitation, tell } from './widgets.jsx'
 
 /** The work would go on after a timeout, so the page waits as long as it can. */
 const timeoutMs = 2 ** 31 - 1
@@ -13,26 +13,36 @@ const whatIsFreed = 'This frees the space of what was deleted. The list and the 
 export function useNewLink(groups, show) {
   const all = useValue(groups.list)
   const [running, setRunning] = useState(0)
-  // The work also outlasts a reload. So the page finds a new link by comparing with the tickets from before.
-  const [before, setBefore] = useStored('tickets')
-  const fresh = before && all.find(({ isOwner, ticket }) => isOwner && !before.includes(ticket))
+  // The work outlasts a reload, and another tab may finish it. So the page compares with the stored tickets from before.
+  const before = localStorage.getItem('tickets')
+  const [, redraw] = useReducer((count) => count + 1, 0)
+  const [fresh, next] = before ? all.filter(({ isOwner, ticket }) => isOwner && !before.includes(ticket)) : []
   useEffect(() => void (fresh && show(fresh.id)), [fresh?.id])
+
+  function remember(tickets) {
+    localStorage.setItem('tickets', tickets)
+    redraw()
+  }
+
+  function skip(id) {
+    const tickets = localStorage.getItem('tickets')
+    if (tickets) remember([tickets, groups.list.value.find((group) => group.id === id)?.ticket].join())
+  }
 
   async function relink(title, text, replace) {
     if (!await ask(title, `${text} The old link stops working.`, 'Make a new link')) return
-    setBefore(before || groups.list.value.map(({ ticket }) => ticket).join())
+    remember(groups.list.value.map(({ ticket }) => ticket).join())
     setRunning((count) => count + 1)
-    await replace().catch((error) => {
-      setBefore(before ?? '')
-      tell(error)
-    })
+    await replace().catch(tell)
     setRunning((count) => count - 1)
   }
 
   return {
     move: (id) => relink('Remove a member?', 'Only those who get the new link stay.', () => groups.move(id, { timeoutMs })),
     renew: (id) => relink('Free space?', whatIsFreed, () => groups.renew(id, { timeoutMs, discard: true })),
-    notice: running > 0 ? <Waiting /> : fresh && <Ready link={fresh.link} onDone={() => setBefore('')} />
+    /** Call it for a group that was just created, whose link replaces none. */
+    skip,
+    notice: running > 0 ? <Waiting /> : fresh && <Ready link={fresh.link} onDone={() => (next ? skip(fresh.id) : remember(''))} />
   }
 }
 

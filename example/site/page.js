@@ -24,7 +24,7 @@ function element(tag, textContent, ...children) {
 
 /** Keeps a form from sending a longer text. `maxLength` would cut a pasted one without a word. */
 function limit(input, max) {
-  input.oninput = () => input.setCustomValidity(input.value.length > max ? `Use up to ${max} characters.` : '')
+  input.addEventListener('input', () => input.setCustomValidity(input.value.length > max ? `Use up to ${max} characters.` : ''))
 }
 
 for (const choice of choices) {
@@ -68,10 +68,10 @@ watch(client.query({ prefix: 'song/', kind: 'counter', order: 'value', descendin
   activeElement?.focus({ preventScroll: true })
 })
 
-who.maxLength = nameLengthMax
+limit(who, nameLengthMax)
 who.value = `Guest ${Math.floor(Math.random() * 1_000)}`
 const ownName = () => who.value.trim() || 'Guest'
-who.oninput = () => client.here('here/', ownName())
+who.oninput = () => who.reportValidity() && client.here('here/', ownName())
 client.here('here/', ownName())
 watch(client.list('here/'), (entries) => here.replaceChildren(...entries.map(([, name]) => element('li', name))))
 

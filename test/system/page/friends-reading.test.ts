@@ -78,6 +78,22 @@ test('names the limit and keeps the text when a pasted post or reply is too long
   await picture(ann, 'friends-phone-long-reply')
 })
 
+test('keeps a pasted name that is too long, and does not take it', { skip }, async (t) => {
+  const ann = await (await club(t))('Ann')
+  await ann.setViewportSize({ width: 1240, height: 1000 })
+  await post(ann, 'Hello')
+  const field = ann.locator('#name')
+  await field.clear()
+  await ann.keyboard.insertText('x'.repeat(41))
+  await ann.keyboard.press('Enter')
+  t.equal((await field.inputValue()).length, 41)
+  await post(ann, 'Again')
+  await shows(ann, 'Ann Again ♥ 0', 'Ann Hello ♥ 0')
+  await field.fill('x'.repeat(40))
+  await field.press('Enter')
+  await says(ann, 'x'.repeat(40))
+})
+
 test('removes one chosen photo at a double click', { skip }, async (t) => {
   const ann = await (await club(t))('Ann')
   await ann.getByLabel('Add photos').setInputFiles([await landscape(ann, 10, 60, 40), await landscape(ann, 200, 60, 40)])

@@ -138,6 +138,80 @@ for (const isReloaded of [false, true]) {
   })
 }
 
+/** Creates a group, and returns its link once the pub has admitted it. */
+async function create(page: Page, name: string): Promise<string> {
+  await enter(page, 'New group', name)
+  await page.getByRole('heading', { name }).waitFor()
+  await page.getByRole('button', { name: 'Remove a member' }).waitFor()
+  return linkOf(page)
+}
+
+async function removeMember(page: Page, group: string): Promise<void> {
+  await press(page, group)
+  await page.getByRole('heading', { name: group }).waitFor()
+  await press(page, 'Remove a member')
+  await press(page, 'Make a new link')
+}
+
+/** Returns the link that the page asks to send. */
+const offered = (page: Page): Promise<string> => page.getByRole('alert').getByLabel('Invitation').inputValue()
+
+test('asks for the link of the right group when the owner has several', { skip }, async (t) => {
+  const { url, freeze } = await startExample(t, 'groups')
+  const ann = await opened(t, url)
+  await enter(ann, 'Your name', 'Ann')
+  for (const name of ['Chess', 'Choir']) await create(ann, name)
+  await removeMember(ann, 'Chess')
+  const first = await offered(ann)
+  await removeMember(ann, 'Choir')
+  await until('the page offered another link', async () => await offered(ann) !== first)
+  t.equal(await ann.locator('main h2').textContent(), 'Choir', 'a notice that was left open gives way')
+
+  await enter(ann, 'New group', 'Tennis')
+  await ann.getByRole('heading', { name: 'Tennis' }).waitFor()
+  await ann.getByRole('button', { name: 'Remove a member' }).waitFor()
+  await press(ann, 'OK')
+  t.equal(await ann.getByRole('alert').count(), 0, 'a group that was just created has no new link')
+
+  const resume = freeze()
+  for (const name of ['Chess', 'Choir']) await removeMember(ann, name)
+  resume()
+  for (const name of ['Chess', 'Choir']) {
+    await offered(ann)
+    await ann.getByRole('heading', { name }).waitFor()
+    await press(ann, 'OK')
+  }
+  t.equal(await ann.getByRole('alert').count(), 0, 'each of two new links has had its notice')
+})
+
+test('asks in a second tab to send the new link when the first has closed', { skip }, async (t) => {
+  const { url } = await startExample(t, 'groups')
+  const ann = await opened(t, url)
+  await enter(ann, 'Your name', 'Ann')
+  const link = await create(ann, 'Chess')
+  const second = await ann.context().newPage()
+  await second.goto(url)
+  await says(second, 'In sync')
+  await removeMember(ann, 'Chess')
+  await offered(ann)
+  await ann.close()
+  t.notEqual(await offered(second), link)
+})
+
+test('keeps a pasted name or title that is too long, and does not take it', { skip }, async (t) => {
+  const ann = await opened(t, (await startExample(t, 'groups')).url)
+  for (const [name, max] of [['Your name', 30], ['New group', 40]] as const) {
+    const field = ann.getByRole('textbox', { name })
+    await field.focus()
+    await ann.keyboard.insertText('x'.repeat(max + 1))
+    t.equal((await field.inputValue()).length, max + 1)
+    await ann.keyboard.press('Enter')
+    t.equal((await field.inputValue()).length, max + 1)
+    await enter(ann, name, 'x'.repeat(max))
+  }
+  await ann.getByRole('heading', { name: 'x'.repeat(40), exact: true }).waitFor()
+})
+
 test('makes an ordinary member of the next user when the owner has logged out', { skip }, async (t) => {
   const [ann, bob] = await pair(t, (await startExample(t, 'groups')).url)
   const link = await linkOf(ann)
