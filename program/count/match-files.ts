@@ -91,7 +91,8 @@ async function lossOf(scan: Scan, current: TextFile, last: CountedFile): Promise
   for (const file of scan.rotated) if (await isSureCopy(file, last, current)) return []
   return [
     `${current.name} was counted up to byte ${offset}, but no readable file in its folder has that text now. ` +
-    'If it was rotated into a folder elsewhere, put a symbolic link to that folder next to the log. If it was renamed, put it back. ' +
+    'If it was rotated into another folder, move all its older files there. Unless that is a subfolder, ' +
+    'also put a symbolic link to it next to the log. If it was renamed, put it back. ' +
     'If it was edited or emptied, no exact count is possible.'
   ]
 }

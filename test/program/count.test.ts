@@ -249,6 +249,19 @@ test('continues exactly when the folder of the rotated files is linked next to t
   t.equal(await count(), '9 lines')
 })
 
+test('continues exactly when the files from before an olddir are moved there, as it advises', async (t) => {
+  await hosted(t, 'counting')
+  const { folder, log, count, rotate } = copiedLog()
+  await rotate(100, join(folder, 'app.log.1'))
+  appendFileSync(log, lines(2))
+  await count()
+  await rotate(4, join(folder, 'old', 'app.log.1'))
+  appendFileSync(log, lines(1))
+  t.match(await count(), /move all its older files there/)
+  renameSync(join(folder, 'app.log.1'), join(folder, 'old', 'app.log.2'))
+  t.equal(await count(), '5 lines')
+})
+
 test('counts no file of a subfolder again when a run has given that file up', async (t) => {
   await hosted(t, 'counting')
   const [{ folder, log, count, rotate }, archive] = [copiedLog(), scratchFolder()]
