@@ -184,7 +184,7 @@ test("sends a user's offline write under no other user, and sends it when that u
   const pub = await createPub({ host: 'pub', journal: scratchFolder() })
   t.teardown(() => pub.close())
   const soup = (await pub.open('lunch')).counter('soup')
-  const visit = async (peer: { user?: string; id?: string }, count: number): Promise<unknown> => {
+  const visit = async (peer: { user: string | null; id?: string }, count: number): Promise<unknown> => {
     const rooms = await start(false)
     await add(rooms, count)
     let code: unknown
@@ -201,5 +201,8 @@ test("sends a user's offline write under no other user, and sends it when that u
     [await visit({ user: 'ann' }, 1), await visit({ user: 'bob' }, 10), await visit({ user: 'ann', id: 'session 2' }, 0)],
     [[undefined, 1], ['ERR_JOURNAL', 1], [undefined, 11]]
   )
-  t.deepEqual([await visit({ id: 'session 3' }, 1), await visit({ id: 'session 4' }, 1)], [[undefined, 12], [undefined, 13]])
+  t.deepEqual(
+    [await visit({ user: null, id: 'session 3' }, 1), await visit({ user: null, id: 'session 4' }, 1)],
+    [[undefined, 12], [undefined, 13]]
+  )
 })
