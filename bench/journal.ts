@@ -11,8 +11,8 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
 import { createStore, type Store } from '../index.js'
-import { openJournal, type Journal } from '../lib/entries/journal.js'
-import { openLevel } from '../lib/entries/level.js'
+import { openJournal, type Journal } from '../addons/entries/journal.js'
+import { openLevel } from '../addons/entries/level.js'
 
 const names = Number(process.argv[2] ?? 1_000_000)
 const limits = { cellsMax: 2 * names + 1_000 }

@@ -18,11 +18,11 @@ const manifest = join(project, 'package.json')
 
 /** The files of classes that no entry exports, but whose members public classes inherit, such as `createStream`. */
 const bases = [
-  'lib/admission/operator',
+  'addons/admission/operator',
   'lib/base/emitter',
   'lib/host/core/attached',
   'lib/host/store/handles/expiring',
-  'lib/node/packets/messenger'
+  'addons/node/packets/messenger'
 ]
 
 /** Returns the declaration file of each entry, by the name of its report. */

@@ -1,5 +1,5 @@
 /**
- * Lists the package's entries: index.ts, and each file in lib/entries.
+ * Lists the package's entries: index.ts, and each file in addons/entries.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -13,8 +13,8 @@ export function entriesIn(folder) {
   // esbuild would let the pattern match `pull-gossip/../base/errors`, so `./../*` forbids that.
   const { './package.json': _, './../*': _outside, './*': pattern, ...entries } = exports
   if (pattern === undefined) return entries
-  const sources = join(folder, 'lib/entries')
-  for (const file of readdirSync(existsSync(sources) ? sources : join(folder, 'dist/cjs/lib/entries')).sort()) {
+  const sources = join(folder, 'addons/entries')
+  for (const file of readdirSync(existsSync(sources) ? sources : join(folder, 'dist/cjs/addons/entries')).sort()) {
     const name = /^(.+?)(\.d)?\.ts$/.exec(file)?.[1]
     if (name !== undefined) entries[`./${name}`] ??= JSON.parse(JSON.stringify(pattern).replaceAll('*', name))
   }

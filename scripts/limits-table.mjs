@@ -1,5 +1,5 @@
 /**
- * Writes the tables of limits into docs/reference/limits.md, between their markers, from lib/base/limits.ts and lib/rooms/limits.ts: names and reasons
+ * Writes the tables of limits into docs/reference/limits.md, between their markers, from lib/base/limits.ts and addons/rooms/limits.ts: names and reasons
  * from the comments of their types, defaults from the objects that the code uses.
  *
  *     node --import tsx scripts/limits-table.mjs                  writes it
@@ -8,7 +8,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { limits } from '../lib/base/limits.ts'
-import { roomLimits } from '../lib/rooms/limits.ts'
+import { roomLimits } from '../addons/rooms/limits.ts'
 import { renewed } from './page.ts'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -47,14 +47,14 @@ function table(path, defaults) {
 const [mode, file = `${root}docs/reference/limits.md`] = process.argv.slice(2)
 const page = readFileSync(file, 'utf8')
 const ofStores = renewed(page, 'limits', table('lib/base/limits.ts', limits))
-const right = renewed(ofStores, 'room-limits', table('lib/rooms/limits.ts', roomLimits))
+const right = renewed(ofStores, 'room-limits', table('addons/rooms/limits.ts', roomLimits))
 if (mode === undefined) {
   writeFileSync(file, right)
 } else if (mode !== '--check') {
   throw new Error(`there is no option ${mode}; there is --check.`)
 } else if (page !== right) {
   console.error(
-    `the table of limits in ${file} is not that of lib/base/limits.ts and lib/rooms/limits.ts; run: node --import tsx scripts/limits-table.mjs`
+    `the table of limits in ${file} is not that of lib/base/limits.ts and addons/rooms/limits.ts; run: node --import tsx scripts/limits-table.mjs`
   )
   process.exitCode = 1
 }

@@ -44,7 +44,7 @@ function check(folder) {
     folder,
     {
       skipLibCheck: false,
-      paths: { 'pull-gossip': [join(folder, 'index.d.ts')], 'pull-gossip/*': [join(folder, 'lib/entries/*.d.ts')] }
+      paths: { 'pull-gossip': [join(folder, 'index.d.ts')], 'pull-gossip/*': [join(folder, 'addons/entries/*.d.ts')] }
     }
   )
   const program = ts.createProgram({ rootNames: fileNames, options })

@@ -2,12 +2,12 @@
  * Lists the flags and metrics of the program, and formats them as tables for the docs.
  */
 import type { Command } from 'commander'
-import { ServedNode } from '../program/host/endpoints.js'
-import { programOf } from '../program/program.js'
-import type { PubGroups } from '../program/groups/pub-groups.js'
-import type { InboundConnections } from '../program/groups/inbound.js'
-import { addMetrics } from '../program/groups/metrics.js'
-import { createNode } from '../lib/entries/node.js'
+import { ServedNode } from '../cli/host/endpoints.js'
+import { programOf } from '../cli/program.js'
+import type { PubGroups } from '../cli/groups/pub-groups.js'
+import type { InboundConnections } from '../cli/groups/inbound.js'
+import { addMetrics } from '../cli/groups/metrics.js'
+import { createNode } from '../addons/entries/node.js'
 
 type Flag = { usage: string; text: string; commands: Set<string> }
 

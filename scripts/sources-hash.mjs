@@ -1,6 +1,6 @@
 /**
  * Hashes the library's sources, so that a build loads only the images that the same code has written
- * (lib/journal/image/sources-hash.ts).
+ * (addons/journal/image/sources-hash.ts).
  */
 import { createHash } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'

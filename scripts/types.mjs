@@ -8,7 +8,7 @@ import { engine } from './engine.mjs'
 // Several checkers would each work out the types that they share.
 const newest = (project) => ['node_modules/typescript-7/bin/tsc', '--singleThreaded', '-p', project]
 
-const projects = ['tsconfig.json', 'program/page', 'example/node.tsconfig.json']
+const projects = ['tsconfig.json', 'cli/page', 'example/node.tsconfig.json']
 
 for (const args of [...projects.map(newest), ['scripts/oldest.mjs']]) {
   const { status } = spawnSync(process.execPath, [...engine, ...args], { stdio: 'inherit' })

@@ -9,7 +9,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
-import { simulate, VirtualClock } from '../lib/entries/sim.js'
+import { simulate, VirtualClock } from '../addons/entries/sim.js'
 import { behaviours, siegeOf, type Behaviour } from './host/attack/sybils.js'
 import { holdsProperties, testFiles } from './runner/plan.mjs'
 import { checkedNetwork } from './sim/checked-networks.js'

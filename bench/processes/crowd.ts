@@ -1,7 +1,7 @@
 /**
  * Connects many idle clients to one server. The argument names the server.
  */
-import type * as Nodes from '../../lib/entries/node.js'
+import type * as Nodes from '../../addons/entries/node.js'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'
 

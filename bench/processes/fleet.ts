@@ -10,9 +10,9 @@ import { built } from '../built.js'
 import { cpuMs, serve } from '../deeds.js'
 import { watchTurns } from '../longest-turn.js'
 
-const { createRooms, journalsInFolder } = await built<typeof import('../../lib/entries/rooms.js')>('rooms')
-const { roomsInPostgres } = await built<typeof import('../../lib/entries/postgres.js')>('postgres')
-const { replicate } = await built<typeof import('../../lib/entries/stream.js')>('stream')
+const { createRooms, journalsInFolder } = await built<typeof import('../../addons/entries/rooms.js')>('rooms')
+const { roomsInPostgres } = await built<typeof import('../../addons/entries/postgres.js')>('postgres')
+const { replicate } = await built<typeof import('../../addons/entries/stream.js')>('stream')
 
 let rooms: Awaited<ReturnType<typeof createRooms>>
 let [statements, posts] = [0, 0]

@@ -3,7 +3,7 @@
  */
 import { setImmediate, setTimeout } from 'node:timers/promises'
 import type * as Main from '../../index.js'
-import type * as Nodes from '../../lib/entries/node.js'
+import type * as Nodes from '../../addons/entries/node.js'
 import { built } from '../built.js'
 import { cpuMs, serve } from '../deeds.js'
 import { paddedName } from '../offer.js'

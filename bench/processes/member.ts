@@ -1,7 +1,7 @@
 /**
  * Runs one node of a mesh, and tells when it holds a counter.
  */
-import type * as Nodes from '../../lib/entries/node.js'
+import type * as Nodes from '../../addons/entries/node.js'
 import { built } from '../built.js'
 import { cpuMs, serve } from '../deeds.js'
 import { traffic } from '../sockets.js'

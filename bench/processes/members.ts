@@ -11,8 +11,8 @@ import { journalsInMemory } from '../../test/promises/world/journals.js'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'
 
-const { createRooms } = await built<typeof import('../../lib/entries/rooms.js')>('rooms')
-const { openGroup } = await built<typeof import('../../lib/entries/private.js')>('private')
+const { createRooms } = await built<typeof import('../../addons/entries/rooms.js')>('rooms')
+const { openGroup } = await built<typeof import('../../addons/entries/private.js')>('private')
 
 const members: Awaited<ReturnType<typeof startMember>>[] = []
 

@@ -2,7 +2,7 @@
  * Runs a store on a journal, with or without an image, and reports the most memory that the process has had.
  */
 import type * as Main from '../../index.js'
-import type * as Journals from '../../lib/entries/journal.js'
+import type * as Journals from '../../addons/entries/journal.js'
 import { setTimeout } from 'node:timers/promises'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'

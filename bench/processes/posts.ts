@@ -3,7 +3,7 @@
  */
 import { join } from 'node:path'
 import type * as Main from '../../index.js'
-import type * as Rooms from '../../lib/entries/rooms.js'
+import type * as Rooms from '../../addons/entries/rooms.js'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'
 import { watchTurns } from '../longest-turn.js'

@@ -3,8 +3,8 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import type * as Main from '../../index.js'
-import type * as Records from '../../lib/entries/records.js'
-import type * as Signed from '../../lib/entries/signed.js'
+import type * as Records from '../../addons/entries/records.js'
+import type * as Signed from '../../addons/entries/signed.js'
 import { built } from '../built.js'
 import { cpuMs, serve } from '../deeds.js'
 import { median } from '../figures.js'

@@ -4,7 +4,7 @@
 import { createServer } from 'node:http'
 import { setTimeout } from 'node:timers/promises'
 import type { Answer, Hello, Request } from '../../lib/protocol/wire/client-messages.js'
-import type * as Nodes from '../../lib/entries/node.js'
+import type * as Nodes from '../../addons/entries/node.js'
 import type { Source } from '../../lib/base/pull.js'
 import type { Connection } from '../../lib/transport/connection.js'
 import { built } from '../built.js'

@@ -2,8 +2,8 @@
  * Plays the peers of processes/hub.ts. The arguments are the system and the hub's port.
  */
 import type * as Main from '../../index.js'
-import type * as Codecs from '../../lib/entries/codec.js'
-import type * as Tcp from '../../lib/entries/tcp.js'
+import type * as Codecs from '../../addons/entries/codec.js'
+import type * as Tcp from '../../addons/entries/tcp.js'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'
 

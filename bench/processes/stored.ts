@@ -1,8 +1,8 @@
 /**
  * Writes counters and sessions that are kept on a disk: in a node with a journal, or in Redis.
  */
-import type * as Journals from '../../lib/entries/journal.js'
-import type * as Nodes from '../../lib/entries/node.js'
+import type * as Journals from '../../addons/entries/journal.js'
+import type * as Nodes from '../../addons/entries/node.js'
 import { setTimeout } from 'node:timers/promises'
 import { built } from '../built.js'
 import { cpuMs, serve } from '../deeds.js'

@@ -3,7 +3,7 @@
  * system and the port.
  */
 import { WebSocket } from 'ws'
-import type * as Clients from '../../lib/entries/client.js'
+import type * as Clients from '../../addons/entries/client.js'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'
 

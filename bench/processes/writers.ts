@@ -4,8 +4,8 @@
  */
 import type createEbt from 'epidemic-broadcast-trees'
 import type * as Main from '../../index.js'
-import type * as Codec from '../../lib/entries/codec.js'
-import type * as Sim from '../../lib/entries/sim.js'
+import type * as Codec from '../../addons/entries/codec.js'
+import type * as Sim from '../../addons/entries/sim.js'
 import { built } from '../built.js'
 import { serve } from '../deeds.js'
 

@@ -5,14 +5,14 @@ import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { WebSocket, WebSocketServer } from 'ws'
-import type { RoomJournals } from '../../lib/entries/rooms.js'
+import type { RoomJournals } from '../../addons/entries/rooms.js'
 import { built } from '../built.js'
 import { timeoutMs, type Chat } from './chat.js'
 
-const { createRooms } = await built<typeof import('../../lib/entries/rooms.js')>('rooms')
-const { createPub } = await built<typeof import('../../lib/entries/pub.js')>('pub')
-const { createSecret, openGroup } = await built<typeof import('../../lib/entries/private.js')>('private')
-const { replicate } = await built<typeof import('../../lib/entries/stream.js')>('stream')
+const { createRooms } = await built<typeof import('../../addons/entries/rooms.js')>('rooms')
+const { createPub } = await built<typeof import('../../addons/entries/pub.js')>('pub')
+const { createSecret, openGroup } = await built<typeof import('../../addons/entries/private.js')>('private')
+const { replicate } = await built<typeof import('../../addons/entries/stream.js')>('stream')
 
 const limits = { helloMs: timeoutMs, timeoutMs }
 

@@ -3,9 +3,9 @@
  */
 import { copyFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type * as Streams from '../../lib/entries/stream.js'
-import type * as Rooms from '../../lib/entries/rooms.js'
-import { RoomIndex } from '../../lib/rooms/storage/room-index.js'
+import type * as Streams from '../../addons/entries/stream.js'
+import type * as Rooms from '../../addons/entries/rooms.js'
+import { RoomIndex } from '../../addons/rooms/storage/room-index.js'
 import { built } from '../built.js'
 import { firstChanges, textOf, type Document, type System } from './keeper.js'
 

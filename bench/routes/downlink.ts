@@ -3,7 +3,7 @@
  * turns packet by packet. The simulator's own pipes each have a rate to themselves.
  */
 import type { Source } from '../../lib/base/pull.js'
-import type { VirtualClock } from '../../lib/sim/clock.js'
+import type { VirtualClock } from '../../addons/sim/clock.js'
 
 const packetBytes = 1_400
 

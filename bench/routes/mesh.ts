@@ -3,10 +3,10 @@
  * lines, the same writes and the same frozen host.
  */
 import type { Source } from '../../lib/base/pull.js'
-import { Chance } from '../../lib/sim/chance.js'
-import { VirtualClock } from '../../lib/sim/clock.js'
-import { Pipe } from '../../lib/sim/pipe.js'
-import { pairsOf, type Pair, type Topology } from '../../lib/sim/topology.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { VirtualClock } from '../../addons/sim/clock.js'
+import { Pipe } from '../../addons/sim/pipe.js'
+import { pairsOf, type Pair, type Topology } from '../../addons/sim/topology.js'
 import { Downlink } from './downlink.js'
 import type { CreateHost, MeshHost } from './systems.js'
 

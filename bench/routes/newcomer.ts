@@ -2,9 +2,9 @@
  * Plays the first sync of an empty host from several peers, in virtual time. A seed gives every
  * system the same lines.
  */
-import { Chance } from '../../lib/sim/chance.js'
-import { VirtualClock } from '../../lib/sim/clock.js'
-import { Pipe, type PipeOptions } from '../../lib/sim/pipe.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { VirtualClock } from '../../addons/sim/clock.js'
+import { Pipe, type PipeOptions } from '../../addons/sim/pipe.js'
 import { Downlink } from './downlink.js'
 import type { CreateHost, MeshHost } from './systems.js'
 

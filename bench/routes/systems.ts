@@ -4,8 +4,8 @@
 import type * as Main from '../../index.js'
 import type { Source, SourceCallback } from '../../lib/base/pull.js'
 import type * as Codec from '../../lib/protocol/wire/codec.js'
-import type { Chance } from '../../lib/sim/chance.js'
-import type { VirtualClock } from '../../lib/sim/clock.js'
+import type { Chance } from '../../addons/sim/chance.js'
+import type { VirtualClock } from '../../addons/sim/clock.js'
 import { built } from '../built.js'
 import { hostsOf } from './store-host.js'
 

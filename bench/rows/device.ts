@@ -8,7 +8,7 @@ import { atMost, plain, ratio, type Outcome } from '../figures.js'
 
 /** `fill` ends with a pause, in which the rooms come to rest. `start` resolves with the number of loaded groups. */
 const script = `
-  import { createGroups } from '../dist/esm/lib/groups/page/index.js'
+  import { createGroups } from '../dist/esm/addons/groups/page/index.js'
   const synced = ({ status }) => status.value.synced || new Promise((done) => status.subscribe(() => status.value.synced && done()))
   globalThis.fill = async (count) => {
     const groups = await createGroups({ journal: 'ann', connect: '/' })
@@ -56,8 +56,8 @@ async function measure(visit: Visit, count: number): Promise<Record<string, numb
 }
 
 async function siteIn(folder: string): Promise<Site> {
-  const { createPub } = await built<typeof import('../../lib/entries/pub.js')>('pub')
-  const { replicate } = await built<typeof import('../../lib/entries/stream.js')>('stream')
+  const { createPub } = await built<typeof import('../../addons/entries/pub.js')>('pub')
+  const { replicate } = await built<typeof import('../../addons/entries/stream.js')>('stream')
   const pub = await createPub({ host: 'pub', journal: `${folder}/pub`, quota: { roomsMax: 1_000, dailyMax: 1_000 } })
   return { script, accept: (socket) => replicate(pub, socket, { owner: 'ann' }), close: () => pub.close() }
 }

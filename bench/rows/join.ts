@@ -63,7 +63,7 @@ function screenOf(chat: Chat): string {
 /** `opening` defines `open(isOnline, options)`, which resolves with a store and a function that awaits its sync. */
 function ourScript(chat: Chat, opening: string): string {
   return `
-    import { query } from '../dist/esm/lib/entries/browser.js'
+    import { query } from '../dist/esm/addons/entries/browser.js'
     ${opening}
     ${screenOf(chat)}
     globalThis.visit = async (isOnline) => {
@@ -82,9 +82,9 @@ function ourScript(chat: Chat, opening: string): string {
 }
 
 async function groupSite(chat: Chat, folder: string): Promise<Site> {
-  const { createGroups } = await built<typeof import('../../lib/entries/groups.js')>('groups')
-  const { createPub } = await built<typeof import('../../lib/entries/pub.js')>('pub')
-  const { replicate } = await built<typeof import('../../lib/entries/stream.js')>('stream')
+  const { createGroups } = await built<typeof import('../../addons/entries/groups.js')>('groups')
+  const { createPub } = await built<typeof import('../../addons/entries/pub.js')>('pub')
+  const { replicate } = await built<typeof import('../../addons/entries/stream.js')>('stream')
   const pub = await createPub({ host: 'pub', journal: `${folder}/pub`, quota: { bytesMax: 2e8 } })
   const ann = await createGroups({ folder: `${folder}/ann` })
   const up = ann.createStream()
@@ -96,7 +96,7 @@ async function groupSite(chat: Chat, folder: string): Promise<Site> {
   for (const [name, message] of chat) store.register(name).write(message)
   await ann.ready(id, { timeoutMs: 120_000 })
   const opening = `
-    import { createGroups } from '../dist/esm/lib/groups/page/index.js'
+    import { createGroups } from '../dist/esm/addons/groups/page/index.js'
     async function open(isOnline, options) {
       const groups = await createGroups({ ...options, connect: isOnline ? '/' : undefined })
       const id = await groups.join(${JSON.stringify(ann.list.value[0]?.link)})
@@ -107,14 +107,14 @@ async function groupSite(chat: Chat, folder: string): Promise<Site> {
 }
 
 async function roomSite(chat: Chat, folder: string): Promise<Site> {
-  const { createRooms } = await built<typeof import('../../lib/entries/rooms.js')>('rooms')
-  const { replicate } = await built<typeof import('../../lib/entries/stream.js')>('stream')
+  const { createRooms } = await built<typeof import('../../addons/entries/rooms.js')>('rooms')
+  const { replicate } = await built<typeof import('../../addons/entries/stream.js')>('stream')
   const pub = await createRooms({ host: 'pub', journal: `${folder}/pub` })
   const store = await pub.open('chat')
   for (const [name, message] of chat) store.register(name).write(message)
   await store.settled({ disk: true })
   const opening = `
-    import { createRooms } from '../dist/esm/lib/rooms/page/index.js'
+    import { createRooms } from '../dist/esm/addons/rooms/page/index.js'
     async function open(isOnline, options) {
       const rooms = await createRooms(options)
       return { store: await rooms.open('chat'), ready: () => rooms.connect('/').ready({ timeoutMs: 120000 }) }

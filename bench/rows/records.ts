@@ -72,7 +72,7 @@ async function otherLists(bench: Bench, size: number): Promise<Part> {
 
 async function addedBytes(): Promise<number> {
   const page = pages['ours, groups']
-  const more = "import { records } from '../dist/esm/lib/entries/records.js'; globalThis.kept.push(records)"
+  const more = "import { records } from '../dist/esm/addons/entries/records.js'; globalThis.kept.push(records)"
   return await gzippedBytes(`${page}; ${more}`) - await gzippedBytes(page)
 }
 

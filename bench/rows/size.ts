@@ -11,13 +11,13 @@ const folder = fileURLToPath(new URL('..', import.meta.url))
 
 /** The code of each page. It keeps what it imports, so that nothing of that is left out. */
 export const pages = {
-  'ours, a client': "import { createClient } from '../dist/esm/lib/entries/client.js'; globalThis.kept = [createClient]",
+  'ours, a client': "import { createClient } from '../dist/esm/addons/entries/client.js'; globalThis.kept = [createClient]",
   'ours, a store of counters':
-    "import { createStore } from '../dist/esm/lib/entries/browser.js'; globalThis.kept = [createStore]",
-  'ours, a node': "import { createNode } from '../dist/esm/lib/entries/browser.js'; globalThis.kept = [createNode]",
+    "import { createStore } from '../dist/esm/addons/entries/browser.js'; globalThis.kept = [createStore]",
+  'ours, a node': "import { createNode } from '../dist/esm/addons/entries/browser.js'; globalThis.kept = [createNode]",
   'ours, a store with everything': "import { createStore } from '../dist/esm/index.js'; globalThis.kept = [createStore]",
-  'ours, rooms': "import { createRooms } from '../dist/esm/lib/rooms/page/index.js'; globalThis.kept = [createRooms]",
-  'ours, groups': "import { createGroups } from '../dist/esm/lib/groups/page/index.js'; globalThis.kept = [createGroups]",
+  'ours, rooms': "import { createRooms } from '../dist/esm/addons/rooms/page/index.js'; globalThis.kept = [createRooms]",
+  'ours, groups': "import { createGroups } from '../dist/esm/addons/groups/page/index.js'; globalThis.kept = [createGroups]",
   'yjs with y-websocket':
     "import { Doc } from 'yjs'; import { WebsocketProvider } from 'y-websocket'; globalThis.kept = [Doc, WebsocketProvider]",
   'socket.io-client': "import { io } from 'socket.io-client'; globalThis.kept = [io]"

@@ -1,8 +1,8 @@
 /**
  * pull-gossip nodes with journals, over TCP: signed, and unsigned without audits.
  */
-import type * as Nodes from '../../lib/entries/node.js'
-import type * as Signed from '../../lib/entries/signed.js'
+import type * as Nodes from '../../addons/entries/node.js'
+import type * as Signed from '../../addons/entries/signed.js'
 import { built } from '../built.js'
 import { freePort } from '../loopback.js'
 import { changesOf, Received, type Network } from './member.js'

@@ -12,7 +12,7 @@ export type Pub = { url: string; net: string; cells: number; keys: object }
 
 /** Defines `sync()`, `reload()` and `read(thread)`. They reject if the page lacks anything. */
 function scriptOf(pub: Pub): string {
-  const entry = (name: string): string => JSON.stringify(fileURLToPath(new URL(`dist/esm/lib/entries/${name}.js`, root)))
+  const entry = (name: string): string => JSON.stringify(fileURLToPath(new URL(`dist/esm/addons/entries/${name}.js`, root)))
   return `
     import * as Browser from ${entry('browser')}
     import * as Signed from ${entry('signed')}

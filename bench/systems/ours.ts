@@ -6,7 +6,7 @@
  */
 import type * as Main from '../../index.js'
 import type * as Codec from '../../lib/protocol/wire/codec.js'
-import type * as Tcp from '../../lib/entries/tcp.js'
+import type * as Tcp from '../../addons/entries/tcp.js'
 import { built } from '../built.js'
 import { nowNs, type System } from '../system.js'
 import { Tally, Values } from '../tally.js'

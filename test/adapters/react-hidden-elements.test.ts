@@ -2,7 +2,7 @@
  * Tests `Room`'s work on a page whose React links elements to its tree in an unknown way.
  */
 import test from 'tape'
-import { disableChildren, leavePlace } from '../../lib/adapters/react-hidden-elements.js'
+import { disableChildren, leavePlace } from '../../addons/adapters/react-hidden-elements.js'
 
 const links = { 'no link': {}, 'a link of another shape': { __reactFiber$x: { parent: null } } }
 

@@ -5,7 +5,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import React from 'react'
 import test from 'tape'
-import { Room, useRoom, type RoomOpener } from '../../lib/entries/react.js'
+import { Room, useRoom, type RoomOpener } from '../../addons/entries/react.js'
 import { thrown } from '../support/thrown.js'
 
 type Store = { name: string; isOpen: boolean; close(): Promise<void> }

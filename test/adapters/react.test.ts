@@ -4,8 +4,8 @@
  */
 import React from 'react'
 import test from 'tape'
-import { useValue, type Subscribable } from '../../lib/entries/react.js'
-import { asStored, records } from '../../lib/entries/records.js'
+import { useValue, type Subscribable } from '../../addons/entries/react.js'
+import { asStored, records } from '../../addons/entries/records.js'
 import { countingSchema, fill, longRows } from '../records/lists.js'
 import { Clock } from '../support/clock.js'
 import { storeAt } from '../support/stores.js'

@@ -4,8 +4,8 @@
  */
 import type { Adapter, BroadcastOptions } from 'socket.io-adapter'
 import test from 'tape'
-import { createAdapter, type AdapterOptions } from '../../lib/entries/socket.io.js'
-import { createNode, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
+import { createAdapter, type AdapterOptions } from '../../addons/entries/socket.io.js'
+import { createNode, type GossipNode, type NodeOptions } from '../../addons/entries/node.js'
 import { Clock, runPromises } from '../support/clock.js'
 import { withOddFailures } from '../support/odd-failures.js'
 import { join } from '../support/stores.js'

@@ -4,7 +4,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { AdmissionFile } from '../../lib/admission/file.js'
+import { AdmissionFile } from '../../addons/admission/file.js'
 import { scratchFolder } from '../support/scratch.js'
 import { testStorage } from './storage-suite.js'
 

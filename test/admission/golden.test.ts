@@ -4,7 +4,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { createPub } from '../../lib/entries/pub.js'
+import { createPub } from '../../addons/entries/pub.js'
 import { eventually } from '../support/deadline.js'
 import { scratchFolder } from '../support/scratch.js'
 

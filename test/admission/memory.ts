@@ -1,7 +1,7 @@
 /**
  * Keeps a pub's admissions in memory, for tests in virtual time.
  */
-import type { AdmissionStorage } from '../../lib/entries/pub.js'
+import type { AdmissionStorage } from '../../addons/entries/pub.js'
 
 export function admissionsInMemory(hasOneServer = true): AdmissionStorage & { records: string[] } {
   const records: string[] = []

@@ -3,8 +3,8 @@
  */
 import { inspect } from 'node:util'
 import test from 'tape'
-import { createToken, tokenIn } from '../../lib/admission/token.js'
-import { createSecret, pubOptions } from '../../lib/entries/private.js'
+import { createToken, tokenIn } from '../../addons/admission/token.js'
+import { createSecret, pubOptions } from '../../addons/entries/private.js'
 import { eventually } from '../support/deadline.js'
 import { warningsIn } from '../support/warnings.js'
 import { admissionsInMemory } from './memory.js'

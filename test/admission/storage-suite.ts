@@ -2,10 +2,10 @@
  * Tests the promises of a storage of admissions. Each storage runs this suite.
  */
 import test, { type Test, type TestOptions } from 'tape'
-import { Admissions, copyRecords } from '../../lib/admission/admissions.js'
-import type { AdmissionStorage } from '../../lib/entries/pub.js'
-import { Operator } from '../../lib/admission/operator.js'
-import { defaultQuota } from '../../lib/admission/rules.js'
+import { Admissions, copyRecords } from '../../addons/admission/admissions.js'
+import type { AdmissionStorage } from '../../addons/entries/pub.js'
+import { Operator } from '../../addons/admission/operator.js'
+import { defaultQuota } from '../../addons/admission/rules.js'
 
 /** Creates an empty storage, and returns a function that opens it as another process would. */
 export type Place = (t: Test) => Promise<() => AdmissionStorage | Promise<AdmissionStorage>>

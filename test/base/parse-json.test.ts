@@ -6,9 +6,9 @@ import pull from 'pull-stream'
 import test from 'tape'
 import { createStore, type Store } from '../../index.js'
 import { parseJson, parseWithNumberedKeys } from '../../lib/base/parse-json.js'
-import { doubleline } from '../../lib/entries/codec.js'
-import { openJournal } from '../../lib/entries/journal.js'
-import { createKeys, signed } from '../../lib/entries/signed.js'
+import { doubleline } from '../../addons/entries/codec.js'
+import { openJournal } from '../../addons/entries/journal.js'
+import { createKeys, signed } from '../../addons/entries/signed.js'
 import { scratchFolder } from '../support/scratch.js'
 
 for (const parse of [parseJson, parseWithNumberedKeys]) {

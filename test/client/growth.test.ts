@@ -3,8 +3,8 @@
  * shows the same as if all of them were applied again.
  */
 import test from 'tape'
-import type { Client } from '../../lib/entries/client.js'
-import { Chance } from '../../lib/sim/chance.js'
+import type { Client } from '../../addons/entries/client.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { seed } from '../support/seed.js'
 import { visitsOf } from '../support/work.js'
 import { mayEdit } from './edit-stories.js'

@@ -2,7 +2,7 @@
  * Short histories in which a write could count twice, or be lost. Each returns what it saw, and what
  * it should have seen.
  */
-import type { NodeOptions } from '../../lib/entries/node.js'
+import type { NodeOptions } from '../../addons/entries/node.js'
 import { World, type Page, type PageOptions, type Server } from './world.js'
 
 export type Story = () => Promise<[seen: unknown, expected: unknown]>

@@ -13,8 +13,8 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { brotliCompressSync, gzipSync } from 'node:zlib'
 import test, { type Test } from 'tape'
-import { Login, Refusal, startPub, type ClubPubOptions } from '../../lib/entries/club-server.js'
-import { createKeys } from '../../lib/entries/signed.js'
+import { Login, Refusal, startPub, type ClubPubOptions } from '../../addons/entries/club-server.js'
+import { createKeys } from '../../addons/entries/signed.js'
 import { eventually } from '../support/deadline.js'
 import { warningsOf } from '../support/process-warnings.js'
 import { scratchFolder } from '../support/scratch.js'
@@ -68,7 +68,7 @@ test("warns once, and calls no crash handler, when a listener of Node's WebSocke
 })
 
 test("calls an app's crash handler for its own error after a late write when the club is loaded twice", slow, (t) => {
-  const url = new URL('../../lib/club/server/cancel-source.ts', import.meta.url).href
+  const url = new URL('../../addons/club/server/cancel-source.ts', import.meta.url).href
   // Whether Node's adapter really writes late depends on its version, so the program imitates that error.
   const input = `
     for (const copy of ['?first', '?second']) {

@@ -14,8 +14,8 @@ import { PassThrough, Readable } from 'node:stream'
 import { pipeline } from 'node:stream/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { WebSocketServer } from 'ws'
-import { Login, startPub } from '../../lib/entries/club-server.js'
-import { createKeys } from '../../lib/entries/signed.js'
+import { Login, startPub } from '../../addons/entries/club-server.js'
+import { createKeys } from '../../addons/entries/signed.js'
 import { until } from '../support/deadline.js'
 
 type Source = (stopped: () => void) => ReadableStream | AsyncIterable<Uint8Array>

@@ -2,8 +2,8 @@
  * Tests a page's clock and its words, with stand-ins for the browser and the pub.
  */
 import test, { type Test } from 'tape'
-import { PubClock } from '../../lib/club/page/pub-clock.js'
-import { nodeSummaryOf } from '../../lib/club/page/status.js'
+import { PubClock } from '../../addons/club/page/pub-clock.js'
+import { nodeSummaryOf } from '../../addons/club/page/status.js'
 import { GossipError } from '../../lib/base/errors.js'
 import { lostError } from '../journal/page-storage.js'
 

@@ -3,7 +3,7 @@
  * API of pull-gossip.
  */
 import test from 'tape'
-import { createNode, type GossipNode } from '../../lib/entries/node.js'
+import { createNode, type GossipNode } from '../../addons/entries/node.js'
 import { loopback, next, nodeOf, told, until } from '../support/nodes.js'
 
 type Counter = { type: string; total: number }

@@ -5,10 +5,10 @@ import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import type { Operations } from '../../program/http/api/operation.js'
-import { table } from '../../program/http/api/table.js'
+import type { Operations } from '../../cli/http/api/operation.js'
+import { table } from '../../cli/http/api/table.js'
 import { env, program } from '../support/built.js'
-import { programOf } from '../../program/program.js'
+import { programOf } from '../../cli/program.js'
 import { lack } from '../support/lack.js'
 import { freePort } from '../support/loopback.js'
 import { ask, served } from '../support/requests.js'
@@ -84,9 +84,9 @@ test('docs/operations/http.md names every parameter and status, and only existin
       `${method} ${path}`
     )
   }
-  const sources = readdirSync(new URL('program/http', root), { recursive: true, encoding: 'utf8' }).filter((name) =>
+  const sources = readdirSync(new URL('cli/http', root), { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.ts')
-  ).map((name) => text(`program/http/${name}`)).join('\n')
+  ).map((name) => text(`cli/http/${name}`)).join('\n')
   const operations = Object.values<Operations>(table).flatMap((methods) => Object.values(methods))
   const parameters = operations.flatMap(({ query = {} }) => Object.keys(query))
   for (const name of new Set(parameters)) t.ok(new RegExp(`[\`?&]${name}[\`=]`).test(page), `the parameter ${name}`)

@@ -4,7 +4,7 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type * as TypeScript from 'typescript-5'
-import { programOf } from '../../program/program.js'
+import { programOf } from '../../cli/program.js'
 import { limits } from '../../lib/base/limits.js'
 import { flagsOf, metrics } from '../../scripts/program-tables.js'
 import { entries, root } from './pages.js'
@@ -24,7 +24,7 @@ function caught(pattern: RegExp, text: string): string[] {
 
 /** Returns the first segment of each path that the HTTP server compares. */
 function routes(): string[] {
-  const folder = `${root}program/http/routes/`
+  const folder = `${root}cli/http/routes/`
   const sources = readdirSync(folder).map((name) => readFileSync(folder + name, 'utf8')).join('\n')
   return caught(/(?:\b(?:atPath|named|nameIn)\((?:request, )?|path\[0\] === )'(\w+)'/g, sources).map((name) => `/${name}`)
 }

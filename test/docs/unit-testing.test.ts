@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createStore, link } from '../../index.js'
-import { records } from '../../lib/entries/records.js'
+import { records } from '../../addons/entries/records.js'
 
 test("has run a peer's listeners of handles and lists one turn after settled", async (t) => {
   const [a, b] = [createStore({ host: 'a' }), createStore({ host: 'b' })]

@@ -4,7 +4,7 @@
  */
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
-import { createBus, memory, type NodeBus, type NodeBusOptions } from '../../lib/entries/node.js'
+import { createBus, memory, type NodeBus, type NodeBusOptions } from '../../addons/entries/node.js'
 import { deadlineMs, eventually } from '../support/deadline.js'
 
 /** Runs a test with buses that are ended behind it. */

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import test from 'tape'
-import type { Contents } from '../../lib/groups/catalog.js'
+import type { Contents } from '../../addons/groups/catalog.js'
 import { assertErased, strandTea } from './stories/tabs.js'
 import type { SimTab } from './world/profile.js'
 import { play, type Story } from './world/world.js'

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { ignore } from '../../lib/base/pull.js'
-import { presence } from '../../lib/entries/records.js'
+import { presence } from '../../addons/entries/records.js'
 import type { SimTab } from './world/profile.js'
 import { play } from './world/world.js'
 

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Journal } from '../../lib/protocol/persistence/journal.js'
-import { journalFaults, openJournal } from '../../lib/entries/journal.js'
+import { journalFaults, openJournal } from '../../addons/entries/journal.js'
 import { Place } from './places.js'
 import { slow } from '../support/slow.js'
 import { folder } from './journal-files.js'

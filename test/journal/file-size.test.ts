@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Entry } from '../../lib/protocol/persistence/journal.js'
-import type { FileJournal } from '../../lib/journal/file/file.js'
+import type { FileJournal } from '../../addons/journal/file/file.js'
 import { all, close, held, Place, rejected, write } from './places.js'
 
 test('stays within its size bound without needless compactions', async (t) => {

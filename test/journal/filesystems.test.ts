@@ -7,7 +7,7 @@ import { syncBuiltinESMExports } from 'node:module'
 import { dirname, join } from 'node:path'
 import { mock } from 'node:test'
 import test from 'tape'
-import { isSameFile } from '../../lib/journal/file/copy-detection.js'
+import { isSameFile } from '../../addons/journal/file/copy-detection.js'
 import { all, close, rejected, write } from './places.js'
 import { scratchFolder } from '../support/scratch.js'
 import { notOnWindows } from '../support/platform.js'
@@ -48,8 +48,8 @@ fs.fstatSync = ((fd: number, options?: fs.StatOptions) => {
 }) as typeof fs.fstatSync
 syncBuiltinESMExports()
 const { createStore } = await import('../../index.js')
-const { Folder } = await import('../../lib/journal/file/folder.js')
-const { openJournal } = await import('../../lib/entries/journal.js')
+const { Folder } = await import('../../addons/journal/file/folder.js')
+const { openJournal } = await import('../../addons/entries/journal.js')
 
 test('works and keeps its lock when the file system has no hard links and no folder sync', async (t) => {
   for (const [link, sync] of [['EPERM', 'EINVAL'], ['ENOTSUP', 'EPERM'], ['ENOSYS', 'ENOTSUP']]) {

@@ -4,7 +4,7 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import test from 'tape'
-import { openJournal, type PageJournal } from '../../lib/journal/level/indexed-db.js'
+import { openJournal, type PageJournal } from '../../addons/journal/level/indexed-db.js'
 import type { Entry } from '../../lib/protocol/persistence/journal.js'
 import { codeOf } from '../support/thrown.js'
 import { defineGlobals, PageStorage } from './page-storage.js'

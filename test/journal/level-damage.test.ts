@@ -8,8 +8,8 @@ import { ClassicLevel } from 'classic-level'
 import { MemoryLevel } from 'memory-level'
 import test from 'tape'
 import { createStore } from '../../index.js'
-import { openLevel, type LevelDatabase } from '../../lib/entries/level.js'
-import { createRooms, journalsInLevel } from '../../lib/entries/rooms.js'
+import { openLevel, type LevelDatabase } from '../../addons/entries/level.js'
+import { createRooms, journalsInLevel } from '../../addons/entries/rooms.js'
 import { slow } from '../support/slow.js'
 import { folder } from './journal-files.js'
 import { close, rejected } from './places.js'
@@ -105,7 +105,7 @@ test('refuses the journal of a second thread, until the first is closed', slow, 
     const db = new (require('classic-level').ClassicLevel)(path, { multithreading: true })
     require('tsx/cjs/api').require(entry, entry).openLevel(db).then(() => 'open', (error) => error.code)
       .then((outcome) => db.close().then(() => parentPort.postMessage(outcome)))`
-  const workerData = { path, entry: fileURLToPath(new URL('../../lib/entries/level.ts', import.meta.url)) }
+  const workerData = { path, entry: fileURLToPath(new URL('../../addons/entries/level.ts', import.meta.url)) }
   const openInThread = async (): Promise<unknown> => (await once(new Worker(code, { eval: true, workerData }), 'message'))[0]
   const db = new ClassicLevel(path, { multithreading: true })
   const journal = await openLevel(db)

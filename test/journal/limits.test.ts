@@ -1,11 +1,11 @@
 /**
  * Tests each limit of a journal's file at its value and one above.
  */
-import { write } from '../../lib/journal/conformance.js'
-import { FileJournal } from '../../lib/journal/file/file.js'
+import { write } from '../../addons/journal/conformance.js'
+import { FileJournal } from '../../addons/journal/file/file.js'
 import { withLimits, type Limits } from '../../lib/base/limits.js'
-import { Chance } from '../../lib/sim/chance.js'
-import { FaultyDisk } from '../../lib/sim/disk.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { FaultyDisk } from '../../addons/sim/disk.js'
 import { Clock } from '../support/clock.js'
 import { edge } from '../support/limits.js'
 

@@ -12,11 +12,11 @@ import { Worker } from 'node:worker_threads'
 import test from 'tape'
 import { createStore, type Store } from '../../index.js'
 import { realTime } from '../../lib/base/time.js'
-import { check, openJournal } from '../../lib/entries/journal.js'
-import { FolderLock } from '../../lib/journal/file/lock.js'
-import { nameOwner } from '../../lib/journal/file/lock-owner.js'
-import { createNode } from '../../lib/entries/node.js'
-import { replicaOf } from '../../lib/sim/checks/check.js'
+import { check, openJournal } from '../../addons/entries/journal.js'
+import { FolderLock } from '../../addons/journal/file/lock.js'
+import { nameOwner } from '../../addons/journal/file/lock-owner.js'
+import { createNode } from '../../addons/entries/node.js'
+import { replicaOf } from '../../addons/sim/checks/check.js'
 import { close, rejected, write } from './places.js'
 import { thrown } from '../support/thrown.js'
 import { slow } from '../support/slow.js'
@@ -126,7 +126,7 @@ test('a new process continues the journal when the old process closes it later, 
     'tsx',
     '--input-type=module',
     '-e',
-    `import { createNode } from './lib/entries/node.ts'
+    `import { createNode } from './addons/entries/node.ts'
     const node = createNode({ host: 'api', journal: ${JSON.stringify(path)} })
     process.stdin.once('data', () => setTimeout(() => { node.store.counter('starts').increment(); node.close().then(() => process.exit()) }, 100))
     console.log('open')`
@@ -173,7 +173,7 @@ test('takes over the lock of a worker thread only when that thread has ended', {
 }, async (t) => {
   const path = folder()
   const worker = new Worker(
-    `import('tsx/esm/api').then(({ register }) => { register(); return import('./lib/entries/journal.ts') })
+    `import('tsx/esm/api').then(({ register }) => { register(); return import('./addons/entries/journal.ts') })
     .then(({ openJournal }) => openJournal(${JSON.stringify(path)}))
     .then(() => require('node:worker_threads').parentPort.on('message', () => {}).postMessage('open'))`,
     { eval: true }
@@ -353,7 +353,7 @@ test(
       'tsx',
       '--input-type=module',
       '-e',
-      `import { openJournal } from './lib/entries/journal.ts'
+      `import { openJournal } from './addons/entries/journal.ts'
     openJournal(${
       JSON.stringify(path)
     }, { waitMs: 0 }).then(() => { console.log(process.pid, 'open'); setInterval(() => {}, 1000) }, (error) => { console.log(process.pid, error.code) })`

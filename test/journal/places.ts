@@ -2,11 +2,11 @@
  * Test helpers for journals on simulated disks.
  */
 import type { Durable, Entry, Journal } from '../../lib/protocol/persistence/journal.js'
-import { all, close, write } from '../../lib/journal/conformance.js'
-import { FileJournal } from '../../lib/journal/file/file.js'
+import { all, close, write } from '../../addons/journal/conformance.js'
+import { FileJournal } from '../../addons/journal/file/file.js'
 import { withLimits, type Limits } from '../../lib/base/limits.js'
-import { Chance } from '../../lib/sim/chance.js'
-import { FaultyDisk } from '../../lib/sim/disk.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { FaultyDisk } from '../../addons/sim/disk.js'
 
 export { all, close, write }
 

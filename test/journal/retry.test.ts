@@ -4,8 +4,8 @@
 import { MemoryLevel } from 'memory-level'
 import test from 'tape'
 import { createStore } from '../../index.js'
-import type { Journal } from '../../lib/entries/journal.js'
-import { openLevel } from '../../lib/entries/level.js'
+import type { Journal } from '../../addons/entries/journal.js'
+import { openLevel } from '../../addons/entries/level.js'
 import { Place } from './places.js'
 
 const [place, db] = [new Place(), new MemoryLevel()]

@@ -5,7 +5,7 @@ import { mock } from 'node:test'
 import { MemoryLevel } from 'memory-level'
 import test from 'tape'
 import { createStore } from '../../index.js'
-import { openLevel, type LevelDatabase } from '../../lib/entries/level.js'
+import { openLevel, type LevelDatabase } from '../../addons/entries/level.js'
 import { all, Place, rejected, write } from './places.js'
 
 /** Returns the counter `n` after a power loss. */

@@ -5,8 +5,8 @@ import { mock } from 'node:test'
 import { MemoryLevel } from 'memory-level'
 import test from 'tape'
 import { createStore } from '../../index.js'
-import { openLevel } from '../../lib/entries/level.js'
-import { createRooms, journalsInLevel } from '../../lib/entries/rooms.js'
+import { openLevel } from '../../addons/entries/level.js'
+import { createRooms, journalsInLevel } from '../../addons/entries/rooms.js'
 import { warningsIn } from '../support/warnings.js'
 
 test('advises a restart in the warning and at each write, and does not promise that writes resume', async (t) => {

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { link } from '../../index.js'
-import { memory } from '../../lib/entries/node.js'
+import { memory } from '../../addons/entries/node.js'
 import { Clock } from '../support/clock.js'
 import { listening, memberOf, peerOf, until } from '../support/nodes.js'
 import { storeAt, storesAt } from '../support/stores.js'

@@ -2,7 +2,7 @@
  * Tests questions between nodes: each one is answered once, or rejected with a reason.
  */
 import test from 'tape'
-import { createNode, memory, type GossipNode } from '../../lib/entries/node.js'
+import { createNode, memory, type GossipNode } from '../../addons/entries/node.js'
 import type { Json } from '../../index.js'
 import type { Limits } from '../../lib/base/limits.js'
 import { Clock, doneIn } from '../support/clock.js'

@@ -5,7 +5,7 @@
  * Eight pairs play a thousand rounds, or as many as ROUNDS says.
  */
 import test, { type Test } from 'tape'
-import type { GossipNode } from '../../lib/entries/node.js'
+import type { GossipNode } from '../../addons/entries/node.js'
 import { loopback, next, nodeOf, until } from '../support/nodes.js'
 import { slow } from '../support/slow.js'
 

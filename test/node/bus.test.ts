@@ -13,7 +13,7 @@ import {
   type GossipNode,
   type NodeBus,
   type Transport
-} from '../../lib/entries/node.js'
+} from '../../addons/entries/node.js'
 import { Authority, skip } from '../support/certificates.js'
 import { until } from '../support/nodes.js'
 

@@ -3,7 +3,7 @@
  */
 import net from 'node:net'
 import test, { type Test } from 'tape'
-import { memory, type Channel, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
+import { memory, type Channel, type GossipNode, type NodeOptions } from '../../addons/entries/node.js'
 import { listening, loopback, memberOf, next, nodeOf, told, until } from '../support/nodes.js'
 import { codeOf } from '../support/stores.js'
 import { slow } from '../support/slow.js'

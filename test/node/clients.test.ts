@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { WebSocket } from 'ws'
-import { createClient } from '../../lib/entries/client.js'
+import { createClient } from '../../addons/entries/client.js'
 import { deadlineMs } from '../support/deadline.js'
 import { next, nodeOf } from '../support/nodes.js'
 

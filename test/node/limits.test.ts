@@ -1,7 +1,7 @@
 /**
  * Tests each limit of packets and of a mesh at its value and one above.
  */
-import { PacketOutbox } from '../../lib/node/packets/outbox.js'
+import { PacketOutbox } from '../../addons/node/packets/outbox.js'
 import { Fleet, service } from './mesh/fleet.js'
 import { edge } from '../support/limits.js'
 

@@ -4,8 +4,8 @@
  */
 import { connect } from 'node:net'
 import test from 'tape'
-import { createBus, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
-import { RepeatFilter } from '../../lib/node/links/link-refusals.js'
+import { createBus, type GossipNode, type NodeOptions } from '../../addons/entries/node.js'
+import { RepeatFilter } from '../../addons/node/links/link-refusals.js'
 import { slow } from '../support/slow.js'
 import { codeOf } from '../support/stores.js'
 import { listening, loopback, next, nodeOf, until } from '../support/nodes.js'

@@ -3,7 +3,7 @@
  */
 import test, { type Test } from 'tape'
 import { createStore } from '../../index.js'
-import { memory, type GossipNode, type Transport } from '../../lib/entries/node.js'
+import { memory, type GossipNode, type Transport } from '../../addons/entries/node.js'
 import { doubleline } from '../../lib/protocol/wire/codec.js'
 import { frozen, listening, loopback, memberOf, next, nodeOf, peerOf, told, until } from '../support/nodes.js'
 import { codeOf } from '../support/stores.js'

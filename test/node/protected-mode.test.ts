@@ -3,8 +3,8 @@
  */
 import { createServer, type Server } from 'node:http'
 import test from 'tape'
-import { createBus, createNode, tcp, ws, type NodeOptions, type Transport } from '../../lib/entries/node.js'
-import { signed } from '../../lib/entries/signed.js'
+import { createBus, createNode, tcp, ws, type NodeOptions, type Transport } from '../../addons/entries/node.js'
+import { signed } from '../../addons/entries/signed.js'
 import { ann } from '../signed/hosts.js'
 import { nodeOf } from '../support/nodes.js'
 

@@ -4,7 +4,7 @@
  */
 import cluster from 'node:cluster'
 import test, { type Test } from 'tape'
-import { memory, tcp, ws, type GossipNode, type Lookup, type Transport } from '../../lib/entries/node.js'
+import { memory, tcp, ws, type GossipNode, type Lookup, type Transport } from '../../addons/entries/node.js'
 import { codeOf } from '../support/stores.js'
 import { listening, loopback, next, nodeOf, told, until } from '../support/nodes.js'
 

@@ -3,8 +3,8 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import test from 'tape'
-import { createNode, memory } from '../../lib/entries/node.js'
-import { replicate, stayConnected, type StayConnectedOptions } from '../../lib/entries/stream.js'
+import { createNode, memory } from '../../addons/entries/node.js'
+import { replicate, stayConnected, type StayConnectedOptions } from '../../addons/entries/stream.js'
 import { joined } from '../../lib/transport/memory-pipe.js'
 import { Clock } from '../support/clock.js'
 

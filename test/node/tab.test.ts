@@ -13,9 +13,9 @@ import {
   type BrowserStoreOptions,
   type Port,
   type SmallNode
-} from '../../lib/entries/browser.js'
-import { register } from '../../lib/entries/kinds.js'
-import { createKeys, signed } from '../../lib/entries/signed.js'
+} from '../../addons/entries/browser.js'
+import { register } from '../../addons/entries/kinds.js'
+import { createKeys, signed } from '../../addons/entries/signed.js'
 import { closeAtEnd, until } from '../support/nodes.js'
 import { codeOf } from '../support/thrown.js'
 

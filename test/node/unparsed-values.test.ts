@@ -3,8 +3,8 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import test, { type Test } from 'tape'
-import { expiringRegister } from '../../lib/entries/kinds.js'
-import { memory, type GossipNode, type NodeOptions } from '../../lib/entries/node.js'
+import { expiringRegister } from '../../addons/entries/kinds.js'
+import { memory, type GossipNode, type NodeOptions } from '../../addons/entries/node.js'
 import { listening, nodeOf, until } from '../support/nodes.js'
 import { FakePeer } from '../support/stores.js'
 

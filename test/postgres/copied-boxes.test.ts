@@ -2,8 +2,8 @@
  * Tests that a copy out of PostgreSQL leaves out what a pub has forgotten since its last compaction.
  */
 import test from 'tape'
-import { entriesOf } from '../../lib/postgres/copy/to-entries.js'
-import type { Row } from '../../lib/postgres/rows/row.js'
+import { entriesOf } from '../../addons/postgres/copy/to-entries.js'
+import type { Row } from '../../addons/postgres/rows/row.js'
 
 const [head, author] = [{ at: 0, owner: 'pub' }, 'ann~1']
 

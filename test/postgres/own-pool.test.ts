@@ -1,8 +1,8 @@
 /**
  * Tests an application's pool that fails with values that are no errors.
  */
-import { roomsInPostgres, type PostgresPool } from '../../lib/entries/postgres.js'
-import { createRooms } from '../../lib/entries/rooms.js'
+import { roomsInPostgres, type PostgresPool } from '../../addons/entries/postgres.js'
+import { createRooms } from '../../addons/entries/rooms.js'
 import { withOddFailures } from '../support/odd-failures.js'
 import { slow } from '../support/slow.js'
 import { codeOf } from '../support/thrown.js'

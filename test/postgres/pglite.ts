@@ -4,7 +4,7 @@
 import { setFlagsFromString } from 'node:v8'
 import { PGlite } from '@electric-sql/pglite'
 import test from 'tape'
-import type { PostgresPool } from '../../lib/entries/postgres.js'
+import type { PostgresPool } from '../../addons/entries/postgres.js'
 
 let database: PGlite | undefined
 

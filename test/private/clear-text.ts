@@ -3,7 +3,7 @@
  */
 import { createBus, createFlood, bigint, type Store } from '../../index.js'
 import type { Core } from '../../lib/host/core/core.js'
-import { distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/entries/kinds.js'
+import { distinct, expiringCounter, expiringRegister, slidingWindow } from '../../addons/entries/kinds.js'
 
 export const kinds = [distinct, expiringCounter, expiringRegister, slidingWindow]
 

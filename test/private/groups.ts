@@ -5,7 +5,7 @@ import pull from 'pull-stream'
 import { createHash } from 'node:crypto'
 import type { Store, StoreOptions } from '../../index.js'
 import type { SessionError } from '../../lib/base/errors.js'
-import { openGroup, pubOptions, type Group } from '../../lib/entries/private.js'
+import { openGroup, pubOptions, type Group } from '../../addons/entries/private.js'
 import { Clock } from '../support/clock.js'
 import { storeAt } from '../support/stores.js'
 

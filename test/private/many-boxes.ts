@@ -1,7 +1,7 @@
 /**
  * Opens boxes of many sizes at the same time, between bad ones. It runs in Node and in pages.
  */
-import type { Cipher, CipherKeys } from '../../lib/private/cipher.js'
+import type { Cipher, CipherKeys } from '../../addons/private/cipher.js'
 
 /** Returns the cases that a cipher gets wrong. */
 export async function wronglyOpened(cipherOf: (keys: CipherKeys) => Promise<Cipher>): Promise<string[]> {

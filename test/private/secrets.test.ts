@@ -4,7 +4,7 @@
 import { inspect } from 'node:util'
 import test, { type Test } from 'tape'
 import { createStore, isGossipError } from '../../index.js'
-import { createSecret, openGroup, pubOptions, roomOf } from '../../lib/entries/private.js'
+import { createSecret, openGroup, pubOptions, roomOf } from '../../addons/entries/private.js'
 import { World } from '../rooms/world.js'
 import { secretOf } from './groups.js'
 

@@ -1,8 +1,8 @@
 /**
  * Phones and a pub with rooms, in virtual time. Each phone has a map of groups, as the manual says.
  */
-import { openGroup, pubOptions, roomOf, type Group } from '../../lib/entries/private.js'
-import type { RoomOptions } from '../../lib/entries/rooms.js'
+import { openGroup, pubOptions, roomOf, type Group } from '../../addons/entries/private.js'
+import type { RoomOptions } from '../../addons/entries/rooms.js'
 import { minute, World, type ConnectOptions, type Host, type Wire } from '../rooms/world.js'
 
 export type Phone = Host & { groups: Map<string, Group> }

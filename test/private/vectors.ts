@@ -1,10 +1,10 @@
 /**
  * Computes the test vectors of docs/spec/private-groups.md from their inputs. It runs in Node and in pages.
  */
-import { Boxes, type Content } from '../../lib/private/boxes.js'
-import type { Cipher, CipherKeys } from '../../lib/private/cipher.js'
-import { openGroup } from '../../lib/entries/private.js'
-import { Secret } from '../../lib/private/secret.js'
+import { Boxes, type Content } from '../../addons/private/boxes.js'
+import type { Cipher, CipherKeys } from '../../addons/private/cipher.js'
+import { openGroup } from '../../addons/entries/private.js'
+import { Secret } from '../../addons/private/secret.js'
 
 /** Returns the block of vectors in the text of docs/spec/private-groups.md. */
 export function vectorsIn(page: string): string {

@@ -2,8 +2,8 @@
  * Plays random histories of devices with wrong clocks: in groups, plain rooms and signed rooms.
  */
 import test from 'tape'
-import type { RoomOptions } from '../../lib/entries/rooms.js'
-import { signed } from '../../lib/entries/signed.js'
+import type { RoomOptions } from '../../addons/entries/rooms.js'
+import { signed } from '../../addons/entries/signed.js'
 import { World, type Host } from '../rooms/world.js'
 import { person } from '../signed/hosts.js'
 import { newestEverywhere } from '../sim/newest-everywhere.js'

@@ -4,7 +4,7 @@
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
 import test, { type Test } from 'tape'
-import { heardCharsMax, heardMax } from '../../program/common/limits.js'
+import { heardCharsMax, heardMax } from '../../cli/common/limits.js'
 import { env, hosted, listening, program, run } from '../support/built.js'
 import { Program } from '../support/program.js'
 

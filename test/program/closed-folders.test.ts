@@ -13,8 +13,8 @@ const skip = lack(process.platform === 'win32' ? 'Windows has no modes' : null)
 
 // This needs a process of its own, because some calls of the system ask for the real user, and not the effective one.
 const commands = `
-import { operate } from '${new URL('../../lib/entries/club-server.ts', import.meta.url).href}'
-import { backUpJournal } from '${new URL('../../program/commands/journal-backup.ts', import.meta.url).href}'
+import { operate } from '${new URL('../../addons/entries/club-server.ts', import.meta.url).href}'
+import { backUpJournal } from '${new URL('../../cli/commands/journal-backup.ts', import.meta.url).href}'
 process.chdir(process.argv[1])
 if (process.getuid() === 0) process.setuid(65_534)
 const show = (result) => result.then(() => console.log('done'), ({ message }) => console.log(message))

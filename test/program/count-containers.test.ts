@@ -4,10 +4,10 @@
 import { appendFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { CountingRun, type Host } from '../../program/count/counting.js'
+import { CountingRun, type Host } from '../../cli/count/counting.js'
 import { scratchFolder } from '../support/scratch.js'
-import { inputOf, type LogPath } from '../../program/count/input.js'
-import { InputNotes } from '../../program/count/input-notes.js'
+import { inputOf, type LogPath } from '../../cli/count/input.js'
+import { InputNotes } from '../../cli/count/input-notes.js'
 
 type Batch = { counts: [string, number][]; position: { after: unknown } }
 

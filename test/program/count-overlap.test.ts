@@ -4,9 +4,9 @@
 import { appendFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { CountingRun, type Host } from '../../program/count/counting.js'
-import { inputOf, type LogPath } from '../../program/count/input.js'
-import { InputNotes } from '../../program/count/input-notes.js'
+import { CountingRun, type Host } from '../../cli/count/counting.js'
+import { inputOf, type LogPath } from '../../cli/count/input.js'
+import { InputNotes } from '../../cli/count/input-notes.js'
 import { scratchFolder } from '../support/scratch.js'
 
 type Batch = { counts: [string, number][]; position: { name: string; after: unknown } }

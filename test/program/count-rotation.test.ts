@@ -4,10 +4,10 @@
 import { appendFileSync, chmodSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { FileReader } from '../../program/count/file-reader.js'
-import { InputNotes } from '../../program/count/input-notes.js'
-import type { FilePosition } from '../../program/count/position.js'
-import { TextFile } from '../../program/count/text-file.js'
+import { FileReader } from '../../cli/count/file-reader.js'
+import { InputNotes } from '../../cli/count/input-notes.js'
+import type { FilePosition } from '../../cli/count/position.js'
+import { TextFile } from '../../cli/count/text-file.js'
 import { History } from './rotating-log.js'
 
 test('loses no line when an empty log is written, rotated and written between two polls', async (t) => {

@@ -6,7 +6,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import test from 'tape'
-import { TextFile } from '../../program/count/text-file.js'
+import { TextFile } from '../../cli/count/text-file.js'
 import { scratchFolder } from '../support/scratch.js'
 
 test('reads a large gzip or UTF-16 file again after a partial read', async (t) => {

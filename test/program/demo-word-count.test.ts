@@ -6,9 +6,9 @@ import { appendFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type AddressInfo } from 'node:net'
 import { dirname, join } from 'node:path'
 import test from 'tape'
-import type { Report } from '../../program/demo/messages.js'
-import { makeSocketFolder } from '../../program/demo/network.js'
-import { differencesOf, summaryOf, verdictOf } from '../../program/demo/report.js'
+import type { Report } from '../../cli/demo/messages.js'
+import { makeSocketFolder } from '../../cli/demo/network.js'
+import { differencesOf, summaryOf, verdictOf } from '../../cli/demo/report.js'
 import {
   deal,
   elementOf,
@@ -19,7 +19,7 @@ import {
   wordsOf,
   type FoundWord,
   type Expected
-} from '../../program/demo/words.js'
+} from '../../cli/demo/words.js'
 import { limits } from '../../index.js'
 import { program } from '../support/built.js'
 import { lives, Program } from '../support/program.js'

@@ -3,7 +3,7 @@
  */
 import { spawnSync } from 'node:child_process'
 import test from 'tape'
-import { Terminal } from '../../program/common/terminal.js'
+import { Terminal } from '../../cli/common/terminal.js'
 import { scratchFolder } from '../support/scratch.js'
 import { env, hosted, program, run, says } from '../support/built.js'
 import { Program } from '../support/program.js'

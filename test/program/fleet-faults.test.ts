@@ -7,7 +7,7 @@
 import { chmodSync, chownSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
-import { Chance } from '../../lib/sim/chance.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { scratchFolder } from '../support/scratch.js'
 import { env } from '../support/built.js'
 import { container, freePorts, noContainer, Replica, Service, uid } from '../support/fleet.js'

@@ -3,7 +3,7 @@
  */
 import { join } from 'node:path'
 import test from 'tape'
-import { createNode } from '../../lib/entries/node.js'
+import { createNode } from '../../addons/entries/node.js'
 import { hosted, run, says } from '../support/built.js'
 import { scratchFolder } from '../support/scratch.js'
 import { ask, events, post, read, served, until, type Asked } from '../support/requests.js'

@@ -2,7 +2,7 @@
  * Tests the folders that the page's tree asks for.
  */
 import test from 'tape'
-import type { Folders } from '../../program/http/routes/folders.js'
+import type { Folders } from '../../cli/http/routes/folders.js'
 import { says } from '../support/built.js'
 import { ask, post, read, served } from '../support/requests.js'
 

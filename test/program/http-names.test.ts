@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import WebSocket from 'ws'
-import { createClient } from '../../lib/entries/client.js'
+import { createClient } from '../../addons/entries/client.js'
 import { run, says } from '../support/built.js'
 import { ask, post, read, served } from '../support/requests.js'
 

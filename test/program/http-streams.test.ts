@@ -2,8 +2,8 @@
  * Tests event streams: slow readers, gaps, resuming, and the limit on readers.
  */
 import test, { type Test } from 'tape'
-import { argsMax, newsMax, patternMax, requestBytesMax, settleMsMax, watchersMax } from '../../program/common/limits.js'
-import { createNode, type GossipNode } from '../../lib/entries/node.js'
+import { argsMax, newsMax, patternMax, requestBytesMax, settleMsMax, watchersMax } from '../../cli/common/limits.js'
+import { createNode, type GossipNode } from '../../addons/entries/node.js'
 import { program, run } from '../support/built.js'
 import { Program } from '../support/program.js'
 import { ask, events, post, read, relayed, served, until } from '../support/requests.js'

@@ -4,8 +4,8 @@
 import { writeFileSync } from 'node:fs'
 import test from 'tape'
 import { createStore, type Store } from '../../index.js'
-import { openJournal } from '../../lib/entries/journal.js'
-import { createKeys, followGraph, signed, type SignedOptions } from '../../lib/entries/signed.js'
+import { openJournal } from '../../addons/entries/journal.js'
+import { createKeys, followGraph, signed, type SignedOptions } from '../../addons/entries/signed.js'
 import { exportOf, placeOf } from '../journal/renew/folders.js'
 import { run } from '../support/built.js'
 

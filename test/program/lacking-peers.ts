@@ -2,7 +2,7 @@
  * Starts a host whose peers lack its changes for different reasons.
  */
 import type { Test } from 'tape'
-import { createNode } from '../../lib/entries/node.js'
+import { createNode } from '../../addons/entries/node.js'
 import { served } from '../support/requests.js'
 
 /** A host name that must be shown as text. */

@@ -2,7 +2,7 @@
  * Tests the mesh of `pull-gossip host`: its flags, `members`, `/members`, the log and the metrics.
  */
 import test from 'tape'
-import type { Member } from '../../lib/entries/node.js'
+import type { Member } from '../../addons/entries/node.js'
 import { holds, hosted, listening, run, says } from '../support/built.js'
 import { ask, post, read, served } from '../support/requests.js'
 

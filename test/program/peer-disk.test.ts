@@ -2,9 +2,9 @@
  * Tests how long `/health` tells that the disk of a peer is full.
  */
 import test from 'tape'
-import { routesOf } from '../../program/http/routes/all.js'
-import { HttpServer } from '../../program/http/server.js'
-import { HostStateWatch } from '../../program/http/state/host-state.js'
+import { routesOf } from '../../cli/http/routes/all.js'
+import { HttpServer } from '../../cli/http/server.js'
+import { HostStateWatch } from '../../cli/http/state/host-state.js'
 import { nodeOf, until } from '../support/nodes.js'
 import { read } from '../support/requests.js'
 import { FakePeer } from '../support/stores.js'

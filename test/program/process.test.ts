@@ -7,10 +7,10 @@ import { appendFileSync, existsSync, readdirSync, readFileSync, renameSync, writ
 import { connect, createServer, Server, type AddressInfo, type Socket } from 'node:net'
 import { join, relative } from 'node:path'
 import test from 'tape'
-import { ServedNode } from '../../program/host/endpoints.js'
+import { ServedNode } from '../../cli/host/endpoints.js'
 import { scratchFolder } from '../support/scratch.js'
-import { createNode } from '../../lib/node/create.js'
-import { budget } from '../../lib/entries/kinds.js'
+import { createNode } from '../../addons/node/create.js'
+import { budget } from '../../addons/entries/kinds.js'
 import { env, holds, hosted, listening, program, run, says } from '../support/built.js'
 import { freePort } from '../support/loopback.js'
 import { PipeReader } from '../support/pipe.js'
@@ -58,8 +58,8 @@ test('keeps running without a log reader, and delivers waiting lines to the next
 })
 
 test('a log that is not read does not stop a host: the oldest lines are dropped, and counted', async (t) => {
-  const { LogWriter } = await import('../../program/host/log-writer.js')
-  const { logLinesMax } = await import('../../program/common/limits.js')
+  const { LogWriter } = await import('../../cli/host/log-writer.js')
+  const { logLinesMax } = await import('../../cli/common/limits.js')
   let [room, out] = [10, '']
   const log = new LogWriter((lines) => `${lines} dropped\n`, (bytes) => {
     if (room === 0) throw Object.assign(new Error('full'), { code: 'EAGAIN' })

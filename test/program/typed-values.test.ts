@@ -2,9 +2,9 @@
  * Tests typed input: unambiguous forms are accepted, and others are refused with advice.
  */
 import test from 'tape'
-import { httpAddress } from '../../program/host/http-address.js'
-import { jsonArgument, wholeDigits } from '../../program/common/parse-number.js'
-import { ending, span } from '../../program/common/parse-time.js'
+import { httpAddress } from '../../cli/host/http-address.js'
+import { jsonArgument, wholeDigits } from '../../cli/common/parse-number.js'
+import { ending, span } from '../../cli/common/parse-time.js'
 import { hosted, run } from '../support/built.js'
 
 /** What a call gives, or the message with which it refuses. */

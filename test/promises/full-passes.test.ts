@@ -2,7 +2,7 @@
  * Tests `ready()` in each sort of store, while the reader's line is overloaded and values change hands.
  */
 import test from 'tape'
-import { Chance } from '../../lib/sim/chance.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { HandOvers, stepMs } from '../sim/hand-overs.js'
 import { seedsOf, toldOf } from '../sim/seeds.js'
 import { slow } from '../support/slow.js'

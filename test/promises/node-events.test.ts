@@ -4,7 +4,7 @@
 import { on, once } from 'node:events'
 import test from 'tape'
 import { createBus, createStore, link } from '../../index.js'
-import { createNode } from '../../lib/entries/node.js'
+import { createNode } from '../../addons/entries/node.js'
 
 test("resolves with the arguments when a store's event is awaited", async (t) => {
   await using alpha = createStore({ host: 'alpha' })

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { link as linkPlain, type Store, type StoreOptions } from '../../index.js'
-import { records } from '../../lib/entries/records.js'
+import { records } from '../../addons/entries/records.js'
 import { Club } from '../private/groups.js'
 import { ann, hostOf, link, meet } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'

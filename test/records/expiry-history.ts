@@ -6,8 +6,8 @@
  */
 import assert from 'node:assert/strict'
 import type { Store } from '../../index.js'
-import { records, type Records } from '../../lib/entries/records.js'
-import { Chance } from '../../lib/sim/chance.js'
+import { records, type Records } from '../../addons/entries/records.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { Clock } from '../support/clock.js'
 import { storeAt } from '../support/stores.js'
 import { idOf, longRows, runTurn, whileWorkWaits } from './lists.js'

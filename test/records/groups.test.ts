@@ -2,7 +2,7 @@
  * Tests records in real groups that end or are copied, in virtual time.
  */
 import test from 'tape'
-import { records } from '../../lib/entries/records.js'
+import { records } from '../../addons/entries/records.js'
 import { play } from '../groups/world/world.js'
 import { slow } from '../support/slow.js'
 import { refuses } from '../support/thrown.js'

@@ -2,8 +2,8 @@
  * Tests views that are opened between the changes of an index with many thousands of keys.
  */
 import test from 'tape'
-import { records, type FieldKey } from '../../lib/entries/records.js'
-import { Chance } from '../../lib/sim/chance.js'
+import { records, type FieldKey } from '../../addons/entries/records.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { from } from '../sim/seeds.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'

@@ -2,7 +2,7 @@
  * Tests listeners that write at each call, because a flag no longer guards them.
  */
 import test from 'tape'
-import { records, type Records } from '../../lib/entries/records.js'
+import { records, type Records } from '../../addons/entries/records.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'

@@ -4,7 +4,7 @@
 import pull from 'pull-stream'
 import type { ChangeView, Store } from '../../index.js'
 import type { Json } from '../../lib/base/json.js'
-import type { LiveRows } from '../../lib/entries/records.js'
+import type { LiveRows } from '../../addons/entries/records.js'
 import { runPromises, type Clock } from '../support/clock.js'
 
 export const day = 86_400_000

@@ -3,9 +3,9 @@
  */
 import test from 'tape'
 import type { GossipError } from '../../index.js'
-import { records } from '../../lib/entries/records.js'
-import { Chance } from '../../lib/sim/chance.js'
-import { Shelf } from '../../lib/sim/journal.js'
+import { records } from '../../addons/entries/records.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { Shelf } from '../../addons/sim/journal.js'
 import { ann, bob, hostOf, meet } from '../signed/hosts.js'
 import { Clock, doneIn } from '../support/clock.js'
 import { storeAt, storesAt } from '../support/stores.js'

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import type { Store } from '../../index.js'
-import { asStored, records } from '../../lib/entries/records.js'
+import { asStored, records } from '../../addons/entries/records.js'
 import { countingSchema, longRows } from './lists.js'
 
 /** Other writers of JSON, or of UTF-8, would spell these differently. */

@@ -3,9 +3,9 @@
  */
 import test from 'tape'
 import { createGossip, createStore, type Store } from '../../index.js'
-import { records } from '../../lib/entries/records.js'
-import { Chance } from '../../lib/sim/chance.js'
-import { Shelf } from '../../lib/sim/journal.js'
+import { records } from '../../addons/entries/records.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { Shelf } from '../../addons/sim/journal.js'
 import { Club } from '../private/groups.js'
 import { link, meet } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { link, type Store } from '../../index.js'
-import { presence } from '../../lib/entries/records.js'
+import { presence } from '../../addons/entries/records.js'
 import { Clock } from '../support/clock.js'
 import { storeAt, storesAt } from '../support/stores.js'
 

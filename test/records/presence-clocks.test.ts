@@ -3,7 +3,7 @@
  */
 import test, { type Test } from 'tape'
 import { link, type Store, type StoreOptions } from '../../index.js'
-import { presence } from '../../lib/entries/records.js'
+import { presence } from '../../addons/entries/records.js'
 import { sceneOf } from '../client/stories.js'
 import { Clock } from '../support/clock.js'
 import { storeAt } from '../support/stores.js'

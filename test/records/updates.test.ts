@@ -4,7 +4,7 @@
 import test from 'tape'
 import * as v from 'valibot'
 import { z } from 'zod'
-import { records, type Records, type StandardSchema } from '../../lib/entries/records.js'
+import { records, type Records, type StandardSchema } from '../../addons/entries/records.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'

@@ -2,7 +2,7 @@
  * Tests that an edit of one field does not cost as much as its row is wide.
  */
 import test from 'tape'
-import { records } from '../../lib/entries/records.js'
+import { records } from '../../addons/entries/records.js'
 import { meet } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'
 import { storesAt } from '../support/stores.js'

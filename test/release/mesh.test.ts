@@ -2,7 +2,7 @@
  * Tests networks with cycles in which some hosts run a released version, in virtual time.
  */
 import test from 'tape'
-import type * as Today from '../../lib/entries/node.js'
+import type * as Today from '../../addons/entries/node.js'
 import { forEachRelease } from '../support/released.js'
 import { Fleet, uriOf } from '../node/mesh/fleet.js'
 

@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import WebSocket from 'ws'
-import * as clients from '../../lib/entries/client.js'
-import * as nodes from '../../lib/entries/node.js'
+import * as clients from '../../addons/entries/client.js'
+import * as nodes from '../../addons/entries/node.js'
 import { forEachRelease } from '../support/released.js'
 
 forEachRelease('queries of clients', (project, version) => {

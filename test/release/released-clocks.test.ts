@@ -12,8 +12,8 @@ const seeds = seedsOf(20)
 
 /** The pub and one member run the released version. `finish` upgrades that member. */
 async function mixedGroup(project: Project, seed: number): Promise<Required<Omit<Setting, 'prefix'>>> {
-  const { createRooms: create } = await project.load<typeof import('../../lib/entries/rooms.js')>('./rooms')
-  const { openGroup } = await project.load<typeof import('../../lib/entries/private.js')>('./private')
+  const { createRooms: create } = await project.load<typeof import('../../addons/entries/rooms.js')>('./rooms')
+  const { openGroup } = await project.load<typeof import('../../addons/entries/private.js')>('./private')
   const group = await openGroup(secretOf('first'))
   const circle = await Circle.open(seed)
   const { world, room } = circle

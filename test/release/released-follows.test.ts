@@ -12,7 +12,7 @@ const members = [ann, bob, ...crowdOf(1_000)]
 forEachRelease('follows beside hosts', (project, version) => {
   async function oldHostOf(clock: Clock, { keys }: Person, follow: Person[] | 'all'): Promise<Host> {
     const { createStore } = await project.load<typeof import('../../index.js')>('.')
-    const { signed } = await project.load<typeof import('../../lib/entries/signed.js')>('./signed')
+    const { signed } = await project.load<typeof import('../../addons/entries/signed.js')>('./signed')
     const me = await signed({ keys, follow: follow === 'all' ? follow : follow.map(({ id }) => id) })
     return Object.assign(createStore({ signed: me, net, time: clock, now: clock.date }), { me })
   }

@@ -2,8 +2,8 @@
  * Runs follow graphs beside those of the released version.
  */
 import test from 'tape'
-import type * as signing from '../../lib/entries/signed.js'
-import { Chance } from '../../lib/sim/chance.js'
+import type * as signing from '../../addons/entries/signed.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { madeUp } from '../signed/graph/world.js'
 import { link, net, person, type Person } from '../signed/hosts.js'
 import { faultsIn, seedsOf, toldOf } from '../sim/seeds.js'

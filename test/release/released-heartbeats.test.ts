@@ -8,7 +8,7 @@ import { forEachRelease } from '../support/released.js'
 forEachRelease('heartbeats of rooms', (project, version) => {
   for (const old of ['ann', 'pub']) {
     test(`stays coherent at both ends when ${old} is of ${version}, and a round trip takes up to 9 s`, async (t) => {
-      const { createRooms } = await project.load<typeof import('../../lib/entries/rooms.js')>('./rooms')
+      const { createRooms } = await project.load<typeof import('../../addons/entries/rooms.js')>('./rooms')
       for (const latencyMs of [10, 1_000, 1_900, 2_500, 3_600, 4_000, 4_500]) {
         const world = new World()
         const start = (host: string, peer: string) =>

@@ -4,15 +4,15 @@
 import { Writable } from 'node:stream'
 import test from 'tape'
 import { createStore, link, type Store } from '../../index.js'
-import { openJournal } from '../../lib/entries/journal.js'
-import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../lib/entries/kinds.js'
+import { openJournal } from '../../addons/entries/journal.js'
+import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../addons/entries/kinds.js'
 import { Clock } from '../support/clock.js'
 import { forEachRelease, type Project } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'
 import { load } from './stored/sample.js'
 
 type Main = typeof import('../../index.js')
-type Kinds = typeof import('../../lib/entries/kinds.js')
+type Kinds = typeof import('../../addons/entries/kinds.js')
 
 function playKnown(project: Project, version: string): void {
   const today = { createStore, openJournal, budget, distinct, slidingWindow }

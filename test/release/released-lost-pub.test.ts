@@ -2,9 +2,9 @@
  * A moved group loses its pub, while some of the hosts run the released version.
  */
 import test, { type Test } from 'tape'
-import { createPub, type Pub } from '../../lib/entries/pub.js'
+import { createPub, type Pub } from '../../addons/entries/pub.js'
 import { ignore } from '../../lib/base/pull.js'
-import { createGroups, type Groups } from '../../lib/entries/groups.js'
+import { createGroups, type Groups } from '../../addons/entries/groups.js'
 import { join } from '../admission/town.js'
 import { forEachRelease } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'

@@ -2,7 +2,7 @@
  * Tests records in the packed package, and through a relay of the released version.
  */
 import test from 'tape'
-import { records } from '../../lib/entries/records.js'
+import { records } from '../../addons/entries/records.js'
 import { holdsText } from '../records/lists.js'
 import { meet } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'

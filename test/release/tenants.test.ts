@@ -3,7 +3,7 @@
  */
 import { build } from 'esbuild'
 import test from 'tape'
-import type { createClient } from '../../lib/entries/client.js'
+import type { createClient } from '../../addons/entries/client.js'
 import { root } from '../docs/pages.js'
 import { Site } from '../rooms/tenants.js'
 import { until } from '../support/nodes.js'
@@ -43,9 +43,9 @@ async function loadedBy(entry: string): Promise<string[]> {
 
 test("loads no clients' server with the rooms, and no rooms with the plugin", async (t) => {
   const unused = {
-    'lib/entries/rooms.ts': /client\/server/,
-    'lib/rooms/page/index.ts': /client\/server|rooms\/clients/,
-    'lib/entries/secret-stack.ts': /lib\/rooms/
+    'addons/entries/rooms.ts': /client\/server/,
+    'addons/rooms/page/index.ts': /client\/server|rooms\/clients/,
+    'addons/entries/secret-stack.ts': /lib\/rooms/
   }
   for (const [entry, pattern] of Object.entries(unused)) {
     const files = await loadedBy(entry)

@@ -69,7 +69,7 @@ test('reports every form of import from a higher layer', (t) => {
     'for side effects': up("import '../session.js'"),
     'dynamic': up("export const a = () => import('../session.js')"),
     'by require': up("import a = require('../session.js')\na"),
-    'the main entry': { 'program/page.ts': "import '../index.js'", 'index.ts': 'export {}' }
+    'the main entry': { 'cli/page.ts': "import '../index.js'", 'index.ts': 'export {}' }
   })
   t.end()
 })
@@ -84,20 +84,20 @@ test('reports an import between two modules of one layer', (t) => {
 })
 
 test('lets the club import only entries, and nothing import the club', (t) => {
-  const from = (path: string) => ({ 'lib/club/page/club.ts': `import '../../${path}.js'`, [`lib/${path}.ts`]: 'export {}' })
+  const from = (path: string) => ({ 'addons/club/page/club.ts': `import '../../${path}.js'`, [`lib/${path}.ts`]: 'export {}' })
   each(t, [], { 'an entry': from('entries/signed') })
   each(t, ['port'], { 'an inner file': from('signed/follow-reach') })
-  each(t, ['up'], { 'a node': { 'lib/node/node.ts': "import '../club/page/club.js'", 'lib/club/page/club.ts': 'export {}' } })
+  each(t, ['up'], { 'a node': { 'addons/node/node.ts': "import '../club/page/club.js'", 'addons/club/page/club.ts': 'export {}' } })
   t.end()
 })
 
 test('lets only the club and the program import an entry', (t) => {
   const from = (path: string, name: string) => ({
-    [path]: `import '${'../'.repeat(path.split('/').length - 1)}lib/entries/${name}.js'`,
-    [`lib/entries/${name}.ts`]: 'export {}'
+    [path]: `import '${'../'.repeat(path.split('/').length - 1)}addons/entries/${name}.js'`,
+    [`addons/entries/${name}.ts`]: 'export {}'
   })
-  each(t, [], { 'the program': from('program/a.ts', 'signed') })
-  each(t, ['up'], { 'groups': from('lib/groups/a.ts', 'rooms'), 'an adapter in the program': from('program/a.ts', 'react') })
+  each(t, [], { 'the program': from('cli/a.ts', 'signed') })
+  each(t, ['up'], { 'groups': from('addons/groups/a.ts', 'rooms'), 'an adapter in the program': from('cli/a.ts', 'react') })
   t.end()
 })
 
@@ -130,8 +130,8 @@ test('reports an import cycle, unless it needs a type import and stays in one mo
       'lib/protocol/events/b.ts': "import '../sync/a.js'"
     },
     'types of two folders': {
-      'lib/journal/file/a.ts': "import type { B } from '../level/b.js'\nexport type A = B",
-      'lib/journal/level/b.ts': "import type { A } from '../file/a.js'\nexport type B = A | 1"
+      'addons/journal/file/a.ts': "import type { B } from '../level/b.js'\nexport type A = B",
+      'addons/journal/level/b.ts': "import type { A } from '../file/a.js'\nexport type B = A | 1"
     }
   })
   each(t, [], {
@@ -157,7 +157,7 @@ test('reports an import of Node outside transport, node, journal and the program
     'without its prefix': vector("import fs from 'fs'\nfs.readFileSync('x')"),
     'as a type': vector("import type { Socket } from 'node:net'\nexport type A = Socket"),
     'in a stream': { 'lib/host/core/duplex.ts': "import 'node:timers'" },
-    'in the simulator': { 'lib/sim/clock.ts': "import 'node:timers'" }
+    'in the simulator': { 'addons/sim/clock.ts': "import 'node:timers'" }
   })
   t.end()
 })
@@ -221,18 +221,18 @@ test('reports a timer that the protocol imports, and one in a file that only dec
 
 test('reports the replica in code above the core', (t) => {
   each(t, ['wall'], {
-    'a property': { 'program/http/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
-    'in the stream of rooms': { 'lib/rooms/wire/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
-    'in groups': { 'lib/groups/a.ts': 'export const a = (host: { replica: 1 }) => host.replica' },
-    'destructured': { 'lib/adapters/a.ts': 'export const a = ({ replica: b }: Record<string, 1>) => b' },
-    'in brackets': { 'program/a.ts': "export const a = (core: Record<string, 1>) => core['replica']" }
+    'a property': { 'cli/http/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
+    'in the stream of rooms': { 'addons/rooms/wire/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' },
+    'in groups': { 'addons/groups/a.ts': 'export const a = (host: { replica: 1 }) => host.replica' },
+    'destructured': { 'addons/adapters/a.ts': 'export const a = ({ replica: b }: Record<string, 1>) => b' },
+    'in brackets': { 'cli/a.ts': "export const a = (core: Record<string, 1>) => core['replica']" }
   })
   each(t, [], { 'in a store': { 'lib/host/store/a.ts': 'export const a = (core: { replica: 1 }) => core.replica' } })
   t.end()
 })
 
 test('reports groups that go around the port of rooms', (t) => {
-  const groups = (text: string) => ({ 'lib/groups/a.ts': text, 'lib/rooms/wire/b.ts': '', 'lib/rooms/port/b.ts': '' })
+  const groups = (text: string) => ({ 'addons/groups/a.ts': text, 'addons/rooms/wire/b.ts': '', 'addons/rooms/port/b.ts': '' })
   each(t, ['port'], {
     'an inner file': groups("import '../rooms/wire/b.js'"),
     'an inner member': groups('export const a = (rooms: Record<string, 1>) => rooms.cache'),
@@ -247,10 +247,10 @@ test('reports groups that go around the port of rooms', (t) => {
 test('reports records that go around their port', (t) => {
   const both = "import '../host/core/b.js'\nexport const a = (store: { core: 1 }) => store.core"
   each(t, ['port'], {
-    'an import': { 'lib/records/a.ts': "import '../protocol/log/b.js'", 'lib/protocol/log/b.ts': '' },
-    'the core of a store': { 'lib/records/presence/a.ts': 'export const a = (store: Record<string, 1>) => store.core' }
+    'an import': { 'addons/records/a.ts': "import '../protocol/log/b.js'", 'lib/protocol/log/b.ts': '' },
+    'the core of a store': { 'addons/records/presence/a.ts': 'export const a = (store: Record<string, 1>) => store.core' }
   })
-  each(t, [], { 'the port': { 'lib/records/port.ts': both, 'lib/host/core/b.ts': '' } })
+  each(t, [], { 'the port': { 'addons/records/port.ts': both, 'lib/host/core/b.ts': '' } })
   t.end()
 })
 

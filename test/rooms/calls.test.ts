@@ -3,9 +3,9 @@
  */
 import test from 'tape'
 import { createBus } from '../../index.js'
-import { distinct, expiringCounter, slidingWindow } from '../../lib/entries/kinds.js'
-import { createRooms } from '../../lib/entries/rooms.js'
-import { createKeys, signed } from '../../lib/entries/signed.js'
+import { distinct, expiringCounter, slidingWindow } from '../../addons/entries/kinds.js'
+import { createRooms } from '../../addons/entries/rooms.js'
+import { createKeys, signed } from '../../addons/entries/signed.js'
 import { thrown } from '../support/thrown.js'
 import { pendingOf, rejection } from './hand.js'
 import { minute, second, World, type HostOptions } from './world.js'

@@ -5,19 +5,19 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { MemoryLevel } from 'memory-level'
 import test, { type Test } from 'tape'
 import { createStore } from '../../index.js'
-import { replicate } from '../../lib/entries/stream.js'
+import { replicate } from '../../addons/entries/stream.js'
 import { createCore } from '../../lib/host/core/create.js'
-import { tcp, tls, ws, type Transport } from '../../lib/entries/node.js'
-import { createSecret, openGroup, pubOptions } from '../../lib/entries/private.js'
+import { tcp, tls, ws, type Transport } from '../../addons/entries/node.js'
+import { createSecret, openGroup, pubOptions } from '../../addons/entries/private.js'
 import {
   createRooms,
   journalsInFolder,
   journalsInLevel,
   type RoomsConnection,
   type RoomsOptions
-} from '../../lib/entries/rooms.js'
-import { processNetwork } from '../../lib/rooms/nodejs-network.js'
-import { startRooms } from '../../lib/rooms/start.js'
+} from '../../addons/entries/rooms.js'
+import { processNetwork } from '../../addons/rooms/nodejs-network.js'
+import { startRooms } from '../../addons/rooms/start.js'
 import { Authority, skip as noOpenssl } from '../support/certificates.js'
 import { Clock } from '../support/clock.js'
 import { frozen } from '../support/nodes.js'

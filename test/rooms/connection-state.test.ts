@@ -2,10 +2,10 @@
  * Tests what a connection and its open rooms report, over links with a delay and a bandwidth.
  */
 import test from 'tape'
-import { replicate } from '../../lib/entries/stream.js'
+import { replicate } from '../../addons/entries/stream.js'
 import { ignore, type Source } from '../../lib/base/pull.js'
-import type { RoomsConnection } from '../../lib/entries/rooms.js'
-import { Pipe } from '../../lib/sim/pipe.js'
+import type { RoomsConnection } from '../../addons/entries/rooms.js'
+import { Pipe } from '../../addons/sim/pipe.js'
 import { slow } from '../support/slow.js'
 import { namesOf, rejection } from './hand.js'
 import { hour, minute, second, World, type Host } from './world.js'

@@ -3,7 +3,7 @@
  * room stalls without a word.
  */
 import test from 'tape'
-import { createRooms, type RoomOptions } from '../../lib/entries/rooms.js'
+import { createRooms, type RoomOptions } from '../../addons/entries/rooms.js'
 import { join } from '../support/stores.js'
 import { codeOf } from '../support/thrown.js'
 import { alarmsOf, Hand, namesOf, pendingOf } from './hand.js'

@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import { ignore } from '../../lib/base/pull.js'
-import { roomLimits } from '../../lib/entries/rooms.js'
-import { replicate } from '../../lib/entries/stream.js'
+import { roomLimits } from '../../addons/entries/rooms.js'
+import { replicate } from '../../addons/entries/stream.js'
 import { connectionOf, wire } from '../client/wire.js'
 import { plant } from '../sim/plant.js'
 import { replace } from './mutations/spots.js'
@@ -50,7 +50,7 @@ async function visit({ world, edge }: Scene, name: string): Promise<() => unknow
   near.send('{"want":["counter","n",0]}\n\n')
   edge.rooms.accept(name, connectionOf(far), { create: true })
   // The rooms import this too, which takes real time.
-  await import('../../lib/client/server/server.js')
+  await import('../../addons/client/server/server.js')
   type Message = { b?: string; visit?: string; partial?: boolean; is?: [unknown, boolean, [string, number, number?][]][] }
   return () =>
     text.split('\n\n').slice(0, -1).map((one) => JSON.parse(one) as Message).flatMap(({ b, visit, partial, is = [] }) => [

@@ -3,7 +3,7 @@
  */
 import type { SessionError } from '../../lib/base/errors.js'
 import type { Abort, SourceCallback } from '../../lib/base/pull.js'
-import type { PendingRoom, RoomsStream, RoomsStreamOptions } from '../../lib/entries/rooms.js'
+import type { PendingRoom, RoomsStream, RoomsStreamOptions } from '../../addons/entries/rooms.js'
 import type { Host } from './world.js'
 import { messageOf } from './world/wire.js'
 

@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import { FrameSize } from '../../lib/protocol/wire/size.js'
-import { createSecret, openGroup, pubOptions } from '../../lib/entries/private.js'
-import { roomLimits } from '../../lib/entries/rooms.js'
+import { createSecret, openGroup, pubOptions } from '../../addons/entries/private.js'
+import { roomLimits } from '../../addons/entries/rooms.js'
 import { thrown } from '../support/thrown.js'
 import { alarmsOf, Hand, namesOf, pendingOf, rejection } from './hand.js'
 import { minute, second, World, type HostOptions } from './world.js'

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { ignore } from '../../lib/base/pull.js'
-import { RoomsPort } from '../../lib/rooms/port/port.js'
+import { RoomsPort } from '../../addons/rooms/port/port.js'
 import { minute, second, World, type Host } from './world.js'
 import { room, type StreamOptions } from './world/host.js'
 import { Wire } from './world/wire.js'

@@ -2,7 +2,7 @@
  * Tests that rooms tell a slow link from a room that is stuck, and that neither hangs without a word.
  */
 import test from 'tape'
-import { createRooms, type RoomOptions } from '../../lib/entries/rooms.js'
+import { createRooms, type RoomOptions } from '../../addons/entries/rooms.js'
 import { slow } from '../support/slow.js'
 import { alarmsOf, Hand, namesOf, pendingOf, rejection } from './hand.js'
 import { minute, second, World, type Host } from './world.js'

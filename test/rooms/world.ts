@@ -10,8 +10,8 @@
  *
  * A later session heals most mistakes. So write nothing after a fault, and read with `stored`, which wakes nothing.
  */
-import { Chance } from '../../lib/sim/chance.js'
-import { VirtualClock } from '../../lib/sim/clock.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { VirtualClock } from '../../addons/sim/clock.js'
 import type { Backup } from './world/disk.js'
 import { Host, type HostOptions, type StartOptions, type StreamOptions } from './world/host.js'
 import { Wire, type WireOptions } from './world/wire.js'

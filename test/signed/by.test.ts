@@ -2,8 +2,8 @@
  * Tests `by` on names that many identities share, for which a host keeps each identity's value.
  */
 import test from 'tape'
-import type { Identity } from '../../lib/entries/signed.js'
-import { Chance } from '../../lib/sim/chance.js'
+import type { Identity } from '../../addons/entries/signed.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { Clock } from '../support/clock.js'
 import { ann, hostOf, link, person, type Host } from './hosts.js'
 import { slow } from '../support/slow.js'

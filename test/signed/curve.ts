@@ -3,7 +3,7 @@
  * (RFC 8032, section 5.1). The points of small order are computed, not listed.
  */
 import { createHash } from 'node:crypto'
-import { identityOf, type Identity } from '../../lib/entries/signed.js'
+import { identityOf, type Identity } from '../../addons/entries/signed.js'
 
 const prime = 2n ** 255n - 19n
 const order = 2n ** 252n + 27742317777372353535851937790883648493n

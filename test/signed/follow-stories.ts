@@ -5,7 +5,7 @@
 import { deepEqual, equal, ok } from 'node:assert'
 import { createHash } from 'node:crypto'
 import type { Frame, Source } from '../../index.js'
-import { identityOf } from '../../lib/entries/signed.js'
+import { identityOf } from '../../addons/entries/signed.js'
 import { Clock } from '../support/clock.js'
 import { ann, bob, carl, eve, give, Hand, hostOf, link, meet, seal, type Host, type Person, type Sealed } from './hosts.js'
 

@@ -6,9 +6,9 @@
  */
 import { AssertionError, ok } from 'node:assert'
 import { createBus, isGossipError, type Bus, type Frame, type Source } from '../../index.js'
-import { slidingWindow } from '../../lib/entries/kinds.js'
-import type { Identity } from '../../lib/entries/signed.js'
-import { Chance } from '../../lib/sim/chance.js'
+import { slidingWindow } from '../../addons/entries/kinds.js'
+import type { Identity } from '../../addons/entries/signed.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { idleFaults } from '../sim/idle.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'

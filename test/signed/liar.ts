@@ -3,7 +3,7 @@
  *
  * The relay has a session with each host. It keeps every message that any host ever sent.
  */
-import type { Chance } from '../../lib/sim/chance.js'
+import type { Chance } from '../../addons/sim/chance.js'
 import type { Clock } from '../support/clock.js'
 import { changesIn, eve, Hand, hashOf, person, seal, type Host, type Person, type Row, type Sealed } from './hosts.js'
 

@@ -4,7 +4,7 @@
 import { PassThrough } from 'node:stream'
 import test from 'tape'
 import { createStore, link } from '../../index.js'
-import { createKeys, signed } from '../../lib/entries/signed.js'
+import { createKeys, signed } from '../../addons/entries/signed.js'
 import { until } from '../support/processes.js'
 import { slow } from '../support/slow.js'
 

@@ -6,7 +6,7 @@
  * is left alone must exchange all that both follow, before the digest comparison could repair it.
  */
 import { AssertionError, deepEqual, equal, ok } from 'node:assert'
-import type { Chance } from '../../lib/sim/chance.js'
+import type { Chance } from '../../addons/sim/chance.js'
 import { crowdOf } from './follow-stories.js'
 import { World, type Device } from './graph/world.js'
 import { bob, carl, give, person, seal, type Person, type Sealed } from './hosts.js'

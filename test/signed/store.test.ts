@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import { createBus, createStore } from '../../index.js'
-import { budget, slidingWindow } from '../../lib/entries/kinds.js'
-import { signed } from '../../lib/entries/signed.js'
+import { budget, slidingWindow } from '../../addons/entries/kinds.js'
+import { signed } from '../../addons/entries/signed.js'
 import { Clock, doneIn } from '../support/clock.js'
 import { slow } from '../support/slow.js'
 import { join, storeAt } from '../support/stores.js'

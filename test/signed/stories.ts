@@ -6,7 +6,7 @@ import { deepStrictEqual as same, doesNotMatch, ok } from 'node:assert'
 import { createBus } from '../../index.js'
 import { sessionOptions } from '../../lib/host/core/options.js'
 import type { Frame } from '../../lib/protocol/wire/message.js'
-import { slidingWindow } from '../../lib/entries/kinds.js'
+import { slidingWindow } from '../../addons/entries/kinds.js'
 import { Clock } from '../support/clock.js'
 import { join } from '../support/stores.js'
 import {

@@ -4,7 +4,7 @@
 import test from 'tape'
 import type { Cryptography } from '../../lib/protocol/signed/cryptography.js'
 import { isWeak } from '../../lib/protocol/signed/weak-curve-points.js'
-import { isIdentity, type Identity } from '../../lib/entries/signed.js'
+import { isIdentity, type Identity } from '../../addons/entries/signed.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'
 import { bounds, crafted, signers, smallEncodings, type Crafted } from './curve.js'

@@ -4,8 +4,8 @@
  * planted bug.
  */
 import test from 'tape'
-import { budget } from '../../lib/entries/kinds.js'
-import { Network } from '../../lib/entries/sim.js'
+import { budget } from '../../addons/entries/kinds.js'
+import { Network } from '../../addons/entries/sim.js'
 import { closingBudgets } from './closing-budgets.js'
 import { budgetMutations, closingMutations } from './mutations/budget.js'
 import { budgets, type BudgetOptions } from './budgets.js'

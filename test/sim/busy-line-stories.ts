@@ -2,7 +2,7 @@
  * Scripted histories of held-back changes on busy lines, and of routes behind a failed relay.
  */
 import { createBus, type BusOptions } from '../../index.js'
-import { VirtualClock } from '../../lib/sim/clock.js'
+import { VirtualClock } from '../../addons/sim/clock.js'
 import { measure, mesh, warmUp, type Load } from './copy-counts.js'
 import { namesIn, relay, ring } from './copy-stories.js'
 import type { Message } from './link.js'

@@ -1,8 +1,8 @@
 /**
  * Plays hosts that close right after a write. It lists what a healthy peer lacks then without being named, and who is named without reason.
  */
-import { Chance } from '../../lib/sim/chance.js'
-import { Network } from '../../lib/sim/network.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { Network } from '../../addons/sim/network.js'
 
 const peerNames = ['near', 'far', 'narrow', 'gone']
 const closeMs = 1_000

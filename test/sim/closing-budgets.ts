@@ -1,8 +1,8 @@
 /**
  * Plays hosts that close together while they hold rights of a budget. The hosts that stay must get those rights.
  */
-import { budget } from '../../lib/entries/kinds.js'
-import { Network, type SimHost } from '../../lib/entries/sim.js'
+import { budget } from '../../addons/entries/kinds.js'
+import { Network, type SimHost } from '../../addons/entries/sim.js'
 
 const budgetOf = ({ store }: SimHost) => store.use(budget, 'budget')
 

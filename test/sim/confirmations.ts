@@ -9,9 +9,9 @@
  */
 import { createStore, type Duplex, type Store } from '../../index.js'
 import type { Journal } from '../../lib/protocol/persistence/journal.js'
-import { createRooms } from '../../lib/entries/rooms.js'
-import { Chance } from '../../lib/sim/chance.js'
-import { Shelf } from '../../lib/sim/journal.js'
+import { createRooms } from '../../addons/entries/rooms.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { Shelf } from '../../addons/sim/journal.js'
 import { hour, minute, second, WorldTime } from '../promises/world/time.js'
 import { Process } from '../rooms/world/process.js'
 import { Wire } from '../rooms/world/wire.js'

@@ -1,8 +1,8 @@
 /**
  * Measures in virtual time how often a change reaches a host of a mesh, and how soon.
  */
-import type { SimHost } from '../../lib/sim/host.js'
-import { Network } from '../../lib/sim/network.js'
+import type { SimHost } from '../../addons/sim/host.js'
+import { Network } from '../../addons/sim/network.js'
 
 export type MeshOptions = {
   hosts: number

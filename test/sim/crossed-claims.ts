@@ -8,7 +8,7 @@
  * Audits are off, because they would hide faults.
  */
 import { createStore, type Store } from '../../index.js'
-import { Chance } from '../../lib/sim/chance.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { hour, minute, second, WorldTime } from '../promises/world/time.js'
 import { Process } from '../rooms/world/process.js'
 import { Wire } from '../rooms/world/wire.js'

@@ -8,11 +8,11 @@
  *
  * The relay has a journal in two of three histories. During a pass, one writer is restored from a backup, and forks.
  */
-import { expiringRegister } from '../../lib/entries/kinds.js'
-import { Network, type SimHost, type SimLink } from '../../lib/entries/sim.js'
-import { agreement } from '../../lib/sim/checks/all.js'
-import { cellsOf, replicaOf } from '../../lib/sim/checks/check.js'
-import type { Shelf } from '../../lib/sim/journal.js'
+import { expiringRegister } from '../../addons/entries/kinds.js'
+import { Network, type SimHost, type SimLink } from '../../addons/entries/sim.js'
+import { agreement } from '../../addons/sim/checks/all.js'
+import { cellsOf, replicaOf } from '../../addons/sim/checks/check.js'
+import type { Shelf } from '../../addons/sim/journal.js'
 import { HandOvers, stepMs } from './hand-overs.js'
 
 export type CutPasses = { faults: string[]; claims: number; forksInPasses: number }

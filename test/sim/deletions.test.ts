@@ -4,8 +4,8 @@
  */
 import test from 'tape'
 import { link } from '../../index.js'
-import { Chance } from '../../lib/sim/chance.js'
-import { Shelf } from '../../lib/sim/journal.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { Shelf } from '../../addons/sim/journal.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
 import { storeAt } from '../support/stores.js'

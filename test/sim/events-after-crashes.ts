@@ -5,8 +5,8 @@
  * kept. No gap is told of an event that was heard. Events carry their host and their number.
  */
 import type { Json } from '../../lib/base/json.js'
-import { replicaOf } from '../../lib/sim/checks/check.js'
-import type { Network, SimHost } from '../../lib/entries/sim.js'
+import { replicaOf } from '../../addons/sim/checks/check.js'
+import type { Network, SimHost } from '../../addons/entries/sim.js'
 
 /** What one host heard of a life of another: the last in this process, the last that is kept as heard, and all that it ever heard or was told it will not. */
 type Heard = { last: number; marked: number; ever: Set<number> }

@@ -4,10 +4,10 @@
  * In each round, hosts first write at any time, while links are cut and hosts restart. After that they must agree on values and cells. Then they take turns,
  * and must behave like one Redis. At the end, no host may hold anything.
  */
-import { replicaOf } from '../../lib/sim/checks/check.js'
-import { Network, type SimHost } from '../../lib/entries/sim.js'
-import { expiringCounter, expiringRegister, slidingWindow } from '../../lib/entries/kinds.js'
-import type { ExpiringCounter, ExpiringRegister, SlidingWindow } from '../../lib/entries/kinds.js'
+import { replicaOf } from '../../addons/sim/checks/check.js'
+import { Network, type SimHost } from '../../addons/entries/sim.js'
+import { expiringCounter, expiringRegister, slidingWindow } from '../../addons/entries/kinds.js'
+import type { ExpiringCounter, ExpiringRegister, SlidingWindow } from '../../addons/entries/kinds.js'
 import { codeOf } from '../support/thrown.js'
 
 export type ExpiringOptions = {

@@ -2,9 +2,9 @@
  * Histories made on purpose, in which a peer sends contradictory changes, or disconnects halfway.
  */
 import type { Store } from '../../index.js'
-import { replicaOf } from '../../lib/sim/checks/check.js'
-import { foes } from '../../lib/sim/adversaries/foes.js'
-import { Network } from '../../lib/sim/network.js'
+import { replicaOf } from '../../addons/sim/checks/check.js'
+import { foes } from '../../addons/sim/adversaries/foes.js'
+import { Network } from '../../addons/sim/network.js'
 import type { Host } from './host.js'
 import { fast, hello, World } from './world.js'
 

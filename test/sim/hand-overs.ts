@@ -3,8 +3,8 @@
  * those values all the time, so a reader that is ready must have them too.
  */
 import type { Store } from '../../index.js'
-import { expiringRegister } from '../../lib/entries/kinds.js'
-import type { Chance } from '../../lib/sim/chance.js'
+import { expiringRegister } from '../../addons/entries/kinds.js'
+import type { Chance } from '../../addons/sim/chance.js'
 
 /** A step takes this long. A write needs at least as long to reach the relay. */
 export const stepMs = 10

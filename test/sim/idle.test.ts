@@ -2,7 +2,7 @@
  * Tests that honest hosts come to rest, whatever has happened to them.
  */
 import test from 'tape'
-import { replicaOf } from '../../lib/sim/checks/check.js'
+import { replicaOf } from '../../addons/sim/checks/check.js'
 import { Fleet, uriOf } from '../node/mesh/fleet.js'
 import { slow } from '../support/slow.js'
 import { warningsOf } from '../support/process-warnings.js'

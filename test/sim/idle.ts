@@ -7,9 +7,9 @@ import type { Store } from '../../index.js'
 import type { Replica } from '../../lib/protocol/replica/replica.js'
 import type { Session } from '../../lib/protocol/sync/session.js'
 import type { Frame, Message } from '../../lib/protocol/wire/message.js'
-import { replicaOf } from '../../lib/sim/checks/check.js'
-import type { VirtualClock } from '../../lib/sim/clock.js'
-import type { Network } from '../../lib/sim/network.js'
+import { replicaOf } from '../../addons/sim/checks/check.js'
+import type { VirtualClock } from '../../addons/sim/clock.js'
+import type { Network } from '../../addons/sim/network.js'
 import type { World } from './world.js'
 
 /** Ten minutes of the default `pingMs`. */

@@ -2,7 +2,7 @@
  * Plays a host that joins while events flow, and that gets only the newest ones. A listener with sound links to
  * the emitter must still hear every event, also behind relays.
  */
-import { Network } from '../../lib/sim/network.js'
+import { Network } from '../../addons/sim/network.js'
 
 export function joiningHost(seed: number, relays = 0): string[] {
   const network = new Network({ seed, hosts: { limits: { bufferMax: 2 } } })

@@ -2,7 +2,7 @@
  * Tests how the simulator's checks find the authors in a connection's messages.
  */
 import test from 'tape'
-import { MessageReader } from '../../lib/sim/checks/message-reader.js'
+import { MessageReader } from '../../addons/sim/checks/message-reader.js'
 
 test("names the other direction's author when a key is negative", (t) => {
   const there = new MessageReader()

@@ -3,9 +3,9 @@
  * and gaps that no claim closes. The hosts need not agree in the end, but they must come to rest.
  */
 import { isGossipError } from '../../lib/base/errors.js'
-import { Network, type SimHost } from '../../lib/entries/sim.js'
-import type { Chance } from '../../lib/sim/chance.js'
-import type { HostOptions } from '../../lib/sim/host.js'
+import { Network, type SimHost } from '../../addons/entries/sim.js'
+import type { Chance } from '../../addons/sim/chance.js'
+import type { HostOptions } from '../../addons/sim/host.js'
 import { idleFaults } from './idle.js'
 import { exportedLines, importLines } from './importers.js'
 

@@ -3,7 +3,7 @@
  */
 import pull from 'pull-stream'
 import { createBus, createGossip, createStore, type Store, type StoreOptions } from '../../index.js'
-import { Chance } from '../../lib/sim/chance.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { Club } from '../private/groups.js'
 import { hostOf, person } from '../signed/hosts.js'
 import { Clock } from '../support/clock.js'

@@ -1,8 +1,8 @@
 /**
  * Scripted histories of full passes during which the writes go on.
  */
-import { distinct } from '../../lib/entries/kinds.js'
-import { Network, type SimHost } from '../../lib/entries/sim.js'
+import { distinct } from '../../addons/entries/kinds.js'
+import { Network, type SimHost } from '../../addons/entries/sim.js'
 import { namesIn, relay } from './copy-stories.js'
 import type { Host } from './host.js'
 import type { Link, Message } from './link.js'

@@ -2,8 +2,8 @@
  * Plays a host whose link stalls, or whose process is paused, while its peer goes on writing. When the host is
  * coherent again, it must hold all those writes.
  */
-import { Chance } from '../../lib/sim/chance.js'
-import { Network } from '../../lib/sim/network.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { Network } from '../../addons/sim/network.js'
 
 const pingMs = 200
 

@@ -3,7 +3,7 @@
  * withheld from a page must still reach every server.
  */
 import test from 'tape'
-import { Network, type SimHost } from '../../lib/entries/sim.js'
+import { Network, type SimHost } from '../../addons/entries/sim.js'
 import { plant, replace, type Patch } from './plant.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'
 

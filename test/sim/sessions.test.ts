@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import * as fc from 'fast-check'
 import test, { type Test } from 'tape'
-import { Network } from '../../lib/sim/network.js'
+import { Network } from '../../addons/sim/network.js'
 import { character, holds } from '../support/property.js'
 import { flood, frame, reconnect } from './cost.js'
 import { plant, replace } from './plant.js'

@@ -14,7 +14,7 @@ import {
   type LinkOptions,
   type Report,
   type SimHost
-} from '../../lib/entries/sim.js'
+} from '../../addons/entries/sim.js'
 import { argsOf } from '../support/program.js'
 import { slow } from '../support/slow.js'
 

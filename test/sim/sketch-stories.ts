@@ -3,8 +3,8 @@
  */
 import { deepEqual, equal, notEqual, ok } from 'node:assert'
 import type { Store } from '../../index.js'
-import { Chance } from '../../lib/sim/chance.js'
-import { Shelf } from '../../lib/sim/journal.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { Shelf } from '../../addons/sim/journal.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer, storeAt } from '../support/stores.js'
 import type { Host } from './host.js'

@@ -3,8 +3,8 @@
  */
 import type { Source, SourceCallback, Store } from '../../index.js'
 import type { Changes } from '../../lib/protocol/wire/message.js'
-import type { Chance } from '../../lib/sim/chance.js'
-import type { VirtualClock } from '../../lib/sim/clock.js'
+import type { Chance } from '../../addons/sim/chance.js'
+import type { VirtualClock } from '../../addons/sim/clock.js'
 
 export type SplitOptions = {
   /** Whether a frame must not be split. */

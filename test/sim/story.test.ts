@@ -2,8 +2,8 @@
  * Tests `story` with small scenarios, and tests its errors.
  */
 import test from 'tape'
-import { story } from '../../lib/entries/sim.js'
-import type { NetworkOptions, Story } from '../../lib/entries/sim.js'
+import { story } from '../../addons/entries/sim.js'
+import type { NetworkOptions, Story } from '../../addons/entries/sim.js'
 import type { Store } from '../../index.js'
 import { codeOf } from '../support/stores.js'
 

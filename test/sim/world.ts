@@ -8,12 +8,12 @@
  *     world.run(100)
  *     // b.read('calls') is 1, and link.messages(a) has what a said.
  *
- * The simulator of users, `Network` in lib/sim, has the same clock and chance. It runs whole stores, whose links carry bytes.
+ * The simulator of users, `Network` in addons/sim, has the same clock and chance. It runs whole stores, whose links carry bytes.
  */
 import { withoutRequest } from '../../lib/protocol/wire/ascii-escape.js'
 import { Session, type SessionOptions } from '../../lib/protocol/sync/session.js'
-import { Chance } from '../../lib/sim/chance.js'
-import { VirtualClock } from '../../lib/sim/clock.js'
+import { Chance } from '../../addons/sim/chance.js'
+import { VirtualClock } from '../../addons/sim/clock.js'
 import { Host, type HostOptions } from './host.js'
 import { Link, plain, type LinkOptions, type Message } from './link.js'
 

@@ -1,7 +1,7 @@
 /**
  * Lists each transport with a listen address and a factory, for tests that run on all of them.
  */
-import { tcp, tls, unix, ws, type Transport } from '../../lib/entries/node.js'
+import { tcp, tls, unix, ws, type Transport } from '../../addons/entries/node.js'
 import { Authority, skip } from './certificates.js'
 import { scratchFolder } from './scratch.js'
 import { unixSockets } from './platform.js'

@@ -2,7 +2,7 @@
  * The virtual time of the tests is that of the simulator.
  */
 import { realTime, type Time } from '../../lib/base/time.js'
-import { VirtualClock } from '../../lib/sim/clock.js'
+import { VirtualClock } from '../../addons/sim/clock.js'
 
 export { VirtualClock as Clock }
 

@@ -4,7 +4,7 @@
  *
  * The same seed makes the same frames for ever.
  */
-import { Chance } from '../../lib/sim/chance.js'
+import { Chance } from '../../addons/sim/chance.js'
 
 export class Dice extends Chance {
   /** A whole number from 0 up to below `size`. */

@@ -8,7 +8,7 @@
  * others it plays, and `SEED` which ones.
  */
 import { isObject } from '../../lib/base/json.js'
-import { Chance } from '../../lib/sim/chance.js'
+import { Chance } from '../../addons/sim/chance.js'
 import { seed } from './seed.js'
 
 const share = Number(process.env['SHARE'] ?? 1)

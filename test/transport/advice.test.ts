@@ -7,8 +7,8 @@ import { runInNewContext } from 'node:vm'
 import { build, type BuildFailure, type BuildOptions, type Plugin } from 'esbuild'
 import test from 'tape'
 import { WebSocket } from 'ws'
-import { startPub, type ClubPubOptions } from '../../lib/entries/club-server.js'
-import { createNode, ws } from '../../lib/entries/node.js'
+import { startPub, type ClubPubOptions } from '../../addons/entries/club-server.js'
+import { createNode, ws } from '../../addons/entries/node.js'
 import { listening, next, nodeOf } from '../support/nodes.js'
 import { slow } from '../support/slow.js'
 
@@ -36,7 +36,7 @@ test("names the option origin when a club's pub is given origins", async (t) => 
 })
 
 function pageWith(names: string) {
-  const contents = `import { ${names} } from './lib/entries/node.ts'; globalThis.used = [${names}]`
+  const contents = `import { ${names} } from './addons/entries/node.ts'; globalThis.used = [${names}]`
   const resolveDir = fileURLToPath(new URL('../..', import.meta.url))
   return { stdin: { contents, resolveDir }, bundle: true, write: false, logLevel: 'silent' } satisfies BuildOptions
 }

@@ -3,7 +3,7 @@
  */
 import pull from 'pull-stream'
 import test from 'tape'
-import { doubleline } from '../../lib/entries/codec.js'
+import { doubleline } from '../../addons/entries/codec.js'
 
 test('writes each frame as a Buffer with only its own bytes, and takes an abort without a callback', (t) => {
   const chunks: unknown[] = []

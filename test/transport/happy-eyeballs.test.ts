@@ -2,7 +2,7 @@
  * Tests that a dial of several addresses leaves only one connection open.
  */
 import test from 'tape'
-import type { Connection } from '../../lib/entries/node.js'
+import type { Connection } from '../../addons/entries/node.js'
 import { joined } from '../../lib/transport/memory-pipe.js'
 import { race } from '../../lib/transport/happy-eyeballs.js'
 import { Clock, runPromises } from '../support/clock.js'

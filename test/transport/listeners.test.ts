@@ -11,7 +11,7 @@ import { connect as connectTls, createServer as createTlsServer } from 'node:tls
 import test, { type Test } from 'tape'
 import { limits } from '../../index.js'
 import { scratchFolder } from '../support/scratch.js'
-import { unix, ws } from '../../lib/entries/node.js'
+import { unix, ws } from '../../addons/entries/node.js'
 import { boundHandshakes } from '../../lib/transport/ip.js'
 import { authority, carriers } from '../support/carriers.js'
 import { skip } from '../support/certificates.js'
@@ -126,7 +126,7 @@ for (const [scheme, { listen, of, skip = false }] of Object.entries(carriers)) {
 test('lets the process exit after close() when clients stay silent or never close', { ...slow, skip }, async (t) => {
   const { cert, key, ca } = authority.of('left')
   const script = `
-    import { createNode, tls, ws } from './lib/entries/node.ts'
+    import { createNode, tls, ws } from './addons/entries/node.ts'
     const pem = ${JSON.stringify({ cert: String(cert), key: String(key), ca: String(ca) })}
     const listen = ['ws://127.0.0.1:0/gossip', 'wss://127.0.0.1:0', 'tls://127.0.0.1:0']
     const node = createNode({ host: 'left', listen, transports: { tls: tls(pem), wss: ws(pem) } })

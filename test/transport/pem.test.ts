@@ -4,7 +4,7 @@
 import { execFileSync } from 'node:child_process'
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import test from 'tape'
-import { tls, ws, type Pem } from '../../lib/entries/node.js'
+import { tls, ws, type Pem } from '../../addons/entries/node.js'
 import { Authority, skip } from '../support/certificates.js'
 import { slow } from '../support/slow.js'
 import { next, nodeOf } from '../support/nodes.js'

@@ -7,7 +7,7 @@ import type { Duplex } from 'node:stream'
 import pull from 'pull-stream'
 import toPull from 'stream-to-pull-stream'
 import test, { type Test } from 'tape'
-import { connect, createServer, type Connection } from '../../lib/entries/tcp.js'
+import { connect, createServer, type Connection } from '../../addons/entries/tcp.js'
 import { freePort } from '../support/loopback.js'
 
 type Ends = Pick<Connection, 'source' | 'sink'>

@@ -3,7 +3,7 @@
  */
 import { connect } from 'node:tls'
 import test, { type Test } from 'tape'
-import { tls, type TlsOptions } from '../../lib/entries/node.js'
+import { tls, type TlsOptions } from '../../addons/entries/node.js'
 import { authority } from '../support/carriers.js'
 import { skip } from '../support/certificates.js'
 import { deadlineMs } from '../support/deadline.js'

@@ -4,10 +4,10 @@
 import { MemoryLevel } from 'memory-level'
 import test from 'tape'
 import type { Store } from '../../index.js'
-import { replicate } from '../../lib/entries/stream.js'
+import { replicate } from '../../addons/entries/stream.js'
 import { limits } from '../../lib/base/limits.js'
 import type { Source, SourceCallback } from '../../lib/base/pull.js'
-import { createRooms, journalsInLevel } from '../../lib/entries/rooms.js'
+import { createRooms, journalsInLevel } from '../../addons/entries/rooms.js'
 import { Clock } from '../support/clock.js'
 import { codeOf, storeAt } from '../support/stores.js'
 

@@ -2,7 +2,7 @@
  * Tests what a node says when it dials a listener with another scheme.
  */
 import test from 'tape'
-import { tls, ws } from '../../lib/entries/node.js'
+import { tls, ws } from '../../addons/entries/node.js'
 import { Authority, skip } from '../support/certificates.js'
 import { next, nodeOf } from '../support/nodes.js'
 import { slow } from '../support/slow.js'

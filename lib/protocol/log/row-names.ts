@@ -1,5 +1,5 @@
 /**
- * Recognises the registers in which a list keeps its rows (lib/records/format.ts).
+ * Recognises the registers in which a list keeps its rows (addons/records/format.ts).
  *
  * Lists of every version take any marker on a row's own register for the deletion of that row.
  */

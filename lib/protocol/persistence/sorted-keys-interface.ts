@@ -1,6 +1,6 @@
 /**
  * Defines what an image needs of the index of records, to store its sorted keys and to give them back
- * (lib/journal/image/startup-shortcuts.ts). `RowIndex` in lib/records implements it.
+ * (addons/journal/image/startup-shortcuts.ts). `RowIndex` in addons/records implements it.
  */
 import type { RegisterWrite } from '../kinds/register.js'
 import type { Identity } from '../signed/identity.js'

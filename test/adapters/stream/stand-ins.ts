@@ -3,7 +3,7 @@
  * runs the real ones.
  */
 import { EventEmitter } from 'node:events'
-import type { AnyStream } from '../../../lib/entries/stream.js'
+import type { AnyStream } from '../../../addons/entries/stream.js'
 
 export type Ends = [AnyStream, AnyStream]
 

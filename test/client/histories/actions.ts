@@ -1,7 +1,7 @@
 /**
  * Defines what a step of a history can do: a page's calls, and the faults of lines, pages, hubs and clocks.
  */
-import type { Chance } from '../../../lib/sim/chance.js'
+import type { Chance } from '../../../addons/sim/chance.js'
 import type { Hub } from './hub.js'
 import type { Deed, Kind } from './ledger.js'
 import type { Screen } from './screen.js'

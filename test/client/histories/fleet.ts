@@ -1,7 +1,7 @@
 /**
  * Runs the hubs of a history behind their load balancer, and knows when a write must have reached them all.
  */
-import type { NodeOptions } from '../../../lib/entries/node.js'
+import type { NodeOptions } from '../../../addons/entries/node.js'
 import type { Process } from '../../rooms/world/process.js'
 import type { End } from '../wire.js'
 import { Hub, type HubContext, type Line } from './hub.js'

@@ -4,7 +4,7 @@
  * The checks use only public calls. They run whenever a page shows a new value, before each step,
  * and every second. In the end all trouble stops, and every hub must have each write that is due.
  */
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { Storage } from '../storage.js'
 import { actions, troubles, writes } from './actions.js'
 import { judge } from './judge.js'

@@ -1,11 +1,11 @@
 /**
  * Runs one hub of a history: a real node, or real rooms, on simulated journals and lines.
  */
-import { createNode, type NodeOptions, type Transport } from '../../../lib/entries/node.js'
-import { createRooms, type Rooms } from '../../../lib/entries/rooms.js'
+import { createNode, type NodeOptions, type Transport } from '../../../addons/entries/node.js'
+import { createRooms, type Rooms } from '../../../addons/entries/rooms.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import type { Connection } from '../../../lib/transport/connection.js'
 import { Process } from '../../rooms/world/process.js'
 import { connectionOf, wire, type End, type SimConnection } from '../wire.js'
@@ -63,7 +63,7 @@ export class Hub {
       this.#accept = (connection) => {
         rooms.accept(room, connection, { create: true })
         // A room imports this module for its first client.
-        stage.world.realWork.push(import('../../../lib/client/server/server.js'))
+        stage.world.realWork.push(import('../../../addons/client/server/server.js'))
       }
       if (script.seed % 8 < 4) await this.load()
     } else {

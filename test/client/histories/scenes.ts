@@ -1,7 +1,7 @@
 /**
  * Writes the steps of a script: random ones, and scenes in which a fault comes at the worst moment.
  */
-import type { Chance } from '../../../lib/sim/chance.js'
+import type { Chance } from '../../../addons/sim/chance.js'
 import type { Action } from './actions.js'
 import type { Setting, Step } from './script.js'
 

@@ -1,7 +1,7 @@
 /**
  * Subscribes a page to values, as its user interface would, and checks all that the page shows.
  */
-import type { Client } from '../../../lib/entries/client.js'
+import type { Client } from '../../../addons/entries/client.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { judge, type Viewpoint } from './judge.js'
 import type { Entry, Kind } from './ledger.js'

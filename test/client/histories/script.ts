@@ -1,7 +1,7 @@
 /**
  * Makes the script of a random history from its seed: the hubs and pages, and what happens to them.
  */
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import type { Action } from './actions.js'
 import { Author, writeActions } from './scenes.js'
 

@@ -1,8 +1,8 @@
 /**
  * Runs one page of a history, and enters into the ledger what its client says about each write.
  */
-import type { Client, Write } from '../../../lib/entries/client.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import type { Client, Write } from '../../../addons/entries/client.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import type { Connection } from '../../../lib/transport/connection.js'
 import { codeOf } from '../../support/thrown.js'
 import type { Storage } from '../storage.js'

@@ -2,9 +2,9 @@
  * Runs one recipe in a child process, which kills itself at the worst moment.
  */
 import { appendFileSync, readFileSync } from 'node:fs'
-import { journalIn } from '../../../lib/journal/open.js'
-import { createNode } from '../../../lib/entries/node.js'
-import { budget, slidingWindow } from '../../../lib/entries/kinds.js'
+import { journalIn } from '../../../addons/journal/open.js'
+import { createNode } from '../../../addons/entries/node.js'
+import { budget, slidingWindow } from '../../../addons/entries/kinds.js'
 import { addUp, admit, assign, charge, openDay, report, topUp, work } from './recipes.js'
 
 const [recipe = '', folder = '', told = '', at = '0', uri = '', host = 'worker'] = process.argv.slice(2)

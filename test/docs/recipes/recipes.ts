@@ -4,8 +4,8 @@
  */
 import { renameSync, writeFileSync } from 'node:fs'
 import { isGossipError, type Bus, type Counter, type Json, type Store } from '../../../index.js'
-import type { GossipNode } from '../../../lib/entries/node.js'
-import { budget, slidingWindow } from '../../../lib/entries/kinds.js'
+import type { GossipNode } from '../../../addons/entries/node.js'
+import { budget, slidingWindow } from '../../../addons/entries/kinds.js'
 
 /** Returns whether the customer paid. Resolves when the journal has the charge. */
 export async function charge(store: Store, who: string, cents: number): Promise<boolean> {

@@ -2,8 +2,8 @@
  * Stories of creating and joining groups.
  */
 import assert from 'node:assert/strict'
-import { groupsMax, type Contents } from '../../../lib/groups/catalog.js'
-import { createSecret } from '../../../lib/entries/private.js'
+import { groupsMax, type Contents } from '../../../addons/groups/catalog.js'
+import { createSecret } from '../../../addons/entries/private.js'
 import { byHand, forge } from '../world/by-hand.js'
 import { slowStories, type Story } from '../world/world.js'
 

@@ -3,8 +3,8 @@
  */
 import assert from 'node:assert/strict'
 import { ignore } from '../../../lib/base/pull.js'
-import { distinct } from '../../../lib/entries/kinds.js'
-import { roomOf } from '../../../lib/entries/private.js'
+import { distinct } from '../../../addons/entries/kinds.js'
+import { roomOf } from '../../../addons/entries/private.js'
 import { byHand } from '../world/by-hand.js'
 import { Profile, type SimTab } from '../world/profile.js'
 import { slowStories, type Story, type World } from '../world/world.js'

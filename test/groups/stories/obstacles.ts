@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import { ignore } from '../../../lib/base/pull.js'
-import { distinct } from '../../../lib/entries/kinds.js'
+import { distinct } from '../../../addons/entries/kinds.js'
 import { admissionsInMemory } from '../../admission/memory.js'
 import type { SimTab } from '../world/profile.js'
 import { Storage } from '../world/storage.js'

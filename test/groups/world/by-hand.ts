@@ -1,10 +1,10 @@
 /**
  * Sends a pub the requests that `createGroups` never would, as a removed member with a token can.
  */
-import { PubRequests } from '../../../lib/admission/requests.js'
+import { PubRequests } from '../../../addons/admission/requests.js'
 import { ignore } from '../../../lib/base/pull.js'
-import { createSecret, openGroup } from '../../../lib/entries/private.js'
-import { createRooms } from '../../../lib/entries/rooms.js'
+import { createSecret, openGroup } from '../../../addons/entries/private.js'
+import { createRooms } from '../../../addons/entries/rooms.js'
 import { Storage } from './storage.js'
 import type { World } from './world.js'
 

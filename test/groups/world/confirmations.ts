@@ -9,7 +9,7 @@
 import assert from 'node:assert/strict'
 import type { GossipError } from '../../../lib/base/errors.js'
 import { ignore } from '../../../lib/base/pull.js'
-import { presence } from '../../../lib/entries/records.js'
+import { presence } from '../../../addons/entries/records.js'
 import type { Profile, SimTab } from './profile.js'
 import type { World } from './world.js'
 

@@ -3,7 +3,7 @@
  * The real calls answer from other threads, at any virtual time.
  */
 import { createHash, hkdfSync } from 'node:crypto'
-import type { Chance } from '../../../lib/sim/chance.js'
+import type { Chance } from '../../../addons/sim/chance.js'
 
 /** Returns a function that restores the real calls. */
 export function seedCrypto(chance: Chance): () => void {

@@ -10,7 +10,7 @@
 import assert from 'node:assert/strict'
 import type { GossipError } from '../../../lib/base/errors.js'
 import { ignore } from '../../../lib/base/pull.js'
-import { roomOf } from '../../../lib/entries/private.js'
+import { roomOf } from '../../../addons/entries/private.js'
 import { byHand, forge } from './by-hand.js'
 import { Profile, type SimTab } from './profile.js'
 import type { Backup, World } from './world.js'

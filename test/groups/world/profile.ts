@@ -1,14 +1,14 @@
 /**
- * Simulates a browser profile and its tabs, with the handover of lib/rooms/page/start-takeover.ts.
+ * Simulates a browser profile and its tabs, with the handover of addons/rooms/page/start-takeover.ts.
  */
 import { ignore } from '../../../lib/base/pull.js'
-import type { Device, GroupRooms, GroupStore, TabChannel, TakeFrom, Versioned } from '../../../lib/groups/device.js'
-import { Groups } from '../../../lib/groups/groups.js'
-import type { GroupsOptions, ListedGroup } from '../../../lib/entries/groups.js'
+import type { Device, GroupRooms, GroupStore, TabChannel, TakeFrom, Versioned } from '../../../addons/groups/device.js'
+import { Groups } from '../../../addons/groups/groups.js'
+import type { GroupsOptions, ListedGroup } from '../../../addons/entries/groups.js'
 import { createCore } from '../../../lib/host/core/create.js'
 import { createStore } from '../../../lib/host/store/store.js'
-import type { AnyRoomsOptions } from '../../../lib/entries/rooms.js'
-import { startRooms } from '../../../lib/rooms/start.js'
+import type { AnyRoomsOptions } from '../../../addons/entries/rooms.js'
+import { startRooms } from '../../../addons/rooms/start.js'
 import type { Socket } from './socket.js'
 import { Storage } from './storage.js'
 import { Thread } from './thread.js'

@@ -3,7 +3,7 @@
  */
 import { GossipError } from '../../../lib/base/errors.js'
 import type { Done, Journal } from '../../../lib/protocol/persistence/journal.js'
-import type { RoomJournals } from '../../../lib/entries/rooms.js'
+import type { RoomJournals } from '../../../addons/entries/rooms.js'
 import type { Thread } from './thread.js'
 
 type Entries = Map<string, string>

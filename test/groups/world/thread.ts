@@ -3,7 +3,7 @@
  */
 import { ignore } from '../../../lib/base/pull.js'
 import type { Time } from '../../../lib/base/time.js'
-import type { VirtualClock } from '../../../lib/sim/clock.js'
+import type { VirtualClock } from '../../../addons/sim/clock.js'
 
 export class Thread implements Time {
   state: 'running' | 'frozen' | 'dead' = 'running'

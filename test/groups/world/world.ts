@@ -1,12 +1,12 @@
 /**
  * Plays a real pub and the real groups of simulated browser profiles, in virtual time.
  */
-import { replicate } from '../../../lib/entries/stream.js'
-import { createPub, type CreatePubOptions, type Pub } from '../../../lib/entries/pub.js'
+import { replicate } from '../../../addons/entries/stream.js'
+import { createPub, type CreatePubOptions, type Pub } from '../../../addons/entries/pub.js'
 import { ignore } from '../../../lib/base/pull.js'
-import type { GroupsOptions } from '../../../lib/entries/groups.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { VirtualClock } from '../../../lib/sim/clock.js'
+import type { GroupsOptions } from '../../../addons/entries/groups.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { VirtualClock } from '../../../addons/sim/clock.js'
 import { admissionsInMemory } from '../../admission/memory.js'
 import { seedCrypto } from './crypto.js'
 import { Profile, type SimTab } from './profile.js'

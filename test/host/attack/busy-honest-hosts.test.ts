@@ -5,10 +5,10 @@
  * attackers have their defaults.
  */
 import test from 'tape'
-import { Network, pairsOf } from '../../../lib/entries/sim.js'
-import { sessions } from '../../../lib/sim/checks/all.js'
-import { replicaOf } from '../../../lib/sim/checks/check.js'
-import type { HostOptions } from '../../../lib/sim/host.js'
+import { Network, pairsOf } from '../../../addons/entries/sim.js'
+import { sessions } from '../../../addons/sim/checks/all.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
+import type { HostOptions } from '../../../addons/sim/host.js'
 import { slow } from '../../support/slow.js'
 
 const limits = { repeatsMax: 1, roundMs: 200, askMs: 200, graceMs: 2_000, skewMsMax: 400 }

@@ -2,7 +2,7 @@
  * Tests what a peer gains by using another host's name, when nodes keep one link per pair of hosts.
  */
 import test, { type Test } from 'tape'
-import { memory, type Connection, type GossipNode, type NodeOptions, type Transport } from '../../../lib/entries/node.js'
+import { memory, type Connection, type GossipNode, type NodeOptions, type Transport } from '../../../addons/entries/node.js'
 import type { Link } from '../../../lib/protocol/dial/link.js'
 import { limits } from '../../../lib/base/limits.js'
 import { Clock } from '../../support/clock.js'

@@ -8,11 +8,11 @@
  * attacks differ in what sybils do with changes. Their frames skip the codec, which is not under
  * test.
  */
-import { replicaOf } from '../../../lib/sim/checks/check.js'
-import { entriesIn } from '../../../lib/sim/checks/peer-cost-bounds.js'
-import { sessions as fairSessions } from '../../../lib/sim/checks/all.js'
-import { Network, pairsOf } from '../../../lib/entries/sim.js'
-import type { SimHost } from '../../../lib/entries/sim.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
+import { entriesIn } from '../../../addons/sim/checks/peer-cost-bounds.js'
+import { sessions as fairSessions } from '../../../addons/sim/checks/all.js'
+import { Network, pairsOf } from '../../../addons/entries/sim.js'
+import type { SimHost } from '../../../addons/entries/sim.js'
 import type { Source, SourceCallback } from '../../../lib/base/pull.js'
 import type { Changes, Frame, Message } from '../../../lib/protocol/wire/message.js'
 

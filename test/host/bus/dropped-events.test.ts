@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createFlood, link, type Bus, type BusOptions } from '../../../index.js'
-import { memory } from '../../../lib/entries/node.js'
+import { memory } from '../../../addons/entries/node.js'
 import { Clock } from '../../support/clock.js'
 import { memberOf, next } from '../../support/nodes.js'
 import { FakePeer, join } from '../../support/stores.js'

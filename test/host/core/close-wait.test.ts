@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import { limits, type Store, type StoreOptions, type StreamOptions } from '../../../index.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { Fleet, uriOf } from '../../node/mesh/fleet.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { codeOf, FakePeer, storeAt } from '../../support/stores.js'

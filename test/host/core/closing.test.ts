@@ -3,9 +3,9 @@
  */
 import test from 'tape'
 import { createBus, createFlood, createGossip, createStore, link, type Store } from '../../../index.js'
-import { createBus as createNodeBus, createNode } from '../../../lib/entries/node.js'
-import { Shelf } from '../../../lib/sim/journal.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import { createBus as createNodeBus, createNode } from '../../../addons/entries/node.js'
+import { Shelf } from '../../../addons/sim/journal.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { Clock, doneIn } from '../../support/clock.js'
 import { leavingHost } from '../../sim/close-after-write.js'
 import { FakePeer, join, storeAt, storesAt } from '../../support/stores.js'

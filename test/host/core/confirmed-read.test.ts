@@ -2,7 +2,7 @@
  * Tests that a confirmed read waits for the requested number of peers, and no more.
  */
 import test, { type Test } from 'tape'
-import { Network } from '../../../lib/entries/sim.js'
+import { Network } from '../../../addons/entries/sim.js'
 import { warningsIn } from '../../support/warnings.js'
 
 /** A host with two peers, the second of which no longer answers; and whether a promise is kept within so much virtual time. */

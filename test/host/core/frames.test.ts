@@ -4,7 +4,7 @@
 import pull from 'pull-stream'
 import test from 'tape'
 import { createBus, createStore, type Frame, type Store } from '../../../index.js'
-import { createStore as createPageStore } from '../../../lib/entries/browser.js'
+import { createStore as createPageStore } from '../../../addons/entries/browser.js'
 import { Clock, doneIn } from '../../support/clock.js'
 import { FakePeer, storeAt } from '../../support/stores.js'
 

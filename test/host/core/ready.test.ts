@@ -4,9 +4,9 @@
  */
 import test, { type Test } from 'tape'
 import { createFlood, createGossip, createStore, link, type Store, type StreamOptions } from '../../../index.js'
-import { createKeys, followGraph, signed } from '../../../lib/entries/signed.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { createKeys, followGraph, signed } from '../../../addons/entries/signed.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { Process } from '../../rooms/world/process.js'
 import { Wire, type WireOptions } from '../../rooms/world/wire.js'
 import { Clock, doneIn, runPromises } from '../../support/clock.js'

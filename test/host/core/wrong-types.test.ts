@@ -4,8 +4,8 @@
 import test from 'tape'
 import { createStore } from '../../../index.js'
 import { withLimits } from '../../../lib/base/limits.js'
-import { budget, expiringCounter, slidingWindow } from '../../../lib/entries/kinds.js'
-import { tcp, ws } from '../../../lib/entries/node.js'
+import { budget, expiringCounter, slidingWindow } from '../../../addons/entries/kinds.js'
+import { tcp, ws } from '../../../addons/entries/node.js'
 
 test('says that a number is a string when it comes in quotes', (t) => {
   const store = createStore({ host: 'a', kinds: [budget, expiringCounter, slidingWindow] })

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Query, Store } from '../../../index.js'
-import { NameDirectory } from '../../../program/http/state/name-directory.js'
+import { NameDirectory } from '../../../cli/http/state/name-directory.js'
 import { sceneOf } from '../../client/stories.js'
 import { ann, hostOf } from '../../signed/hosts.js'
 import { Clock } from '../../support/clock.js'

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createStore } from '../../../index.js'
-import { VirtualClock } from '../../../lib/entries/sim.js'
+import { VirtualClock } from '../../../addons/entries/sim.js'
 import { FakePeer } from '../../support/stores.js'
 
 test('lists and emits an unknown kind when its name begins with an underscore', (t) => {

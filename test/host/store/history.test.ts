@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { link, type Filling, type Store, type StoreOptions } from '../../../index.js'
-import { budget } from '../../../lib/entries/kinds.js'
+import { budget } from '../../../addons/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { link, type Store, type StoreOptions } from '../../../index.js'
-import { budget } from '../../../lib/entries/kinds.js'
+import { budget } from '../../../addons/entries/kinds.js'
 import { Club } from '../../private/groups.js'
 import { ann, bob, carl, hostOf, link as linkSigned } from '../../signed/hosts.js'
 import { Clock, doneIn } from '../../support/clock.js'

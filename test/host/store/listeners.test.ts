@@ -13,9 +13,9 @@ import {
   type Store,
   type StoreEvents
 } from '../../../index.js'
-import { replicaOf } from '../../../lib/sim/checks/check.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer } from '../../support/stores.js'
 import { made } from '../../sim/world.js'

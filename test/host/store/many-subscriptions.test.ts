@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createBus, createGossip, createStore, link, type Store } from '../../../index.js'
-import { presence, records } from '../../../lib/entries/records.js'
+import { presence, records } from '../../../addons/entries/records.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { workOf } from '../../support/work.js'

@@ -10,8 +10,8 @@ import {
   type QueryRow,
   type Store
 } from '../../../index.js'
-import { slidingWindow } from '../../../lib/entries/kinds.js'
-import { createStore as createSmallStore, query } from '../../../lib/entries/browser.js'
+import { slidingWindow } from '../../../addons/entries/kinds.js'
+import { createStore as createSmallStore, query } from '../../../addons/entries/browser.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'

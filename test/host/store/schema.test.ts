@@ -4,10 +4,10 @@
  */
 import test from 'tape'
 import { bigint, createStore, link, type Json, type Register, type Store } from '../../../index.js'
-import { createClient, type Client } from '../../../lib/entries/client.js'
-import { register } from '../../../lib/entries/kinds.js'
-import * as browser from '../../../lib/entries/browser.js'
-import { createNode, type GossipNode } from '../../../lib/entries/node.js'
+import { createClient, type Client } from '../../../addons/entries/client.js'
+import { register } from '../../../addons/entries/kinds.js'
+import * as browser from '../../../addons/entries/browser.js'
+import { createNode, type GossipNode } from '../../../addons/entries/node.js'
 
 type Idea = { title: string }
 type App = { counter: `votes/${string}` | 'visits'; register: { motd: string; [name: `ideas/${string}`]: Idea } }

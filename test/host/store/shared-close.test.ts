@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createBus, createFlood, createGossip, createStore, limits, type Store } from '../../../index.js'
-import { slidingWindow } from '../../../lib/entries/kinds.js'
+import { slidingWindow } from '../../../addons/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { thrown } from '../../support/thrown.js'
 

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { bigint } from '../../../index.js'
-import { budget, distinct, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
+import { budget, distinct, expiringRegister, slidingWindow } from '../../../addons/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'

@@ -3,7 +3,7 @@
  */
 import { join } from 'node:path'
 import { ClassicLevel } from 'classic-level'
-import { createRooms, journalsInFolder, journalsInLevel } from '../../../lib/entries/rooms.js'
+import { createRooms, journalsInFolder, journalsInLevel } from '../../../addons/entries/rooms.js'
 
 export const roomNames = ['breakfast', 'lunch', 'dinner']
 

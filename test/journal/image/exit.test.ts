@@ -26,7 +26,7 @@ test('process.exit() leaves no unfinished image, and no warning, when twelve jou
   const root = scratchFolder()
   const script = `import { existsSync } from 'node:fs'
     import { createStore } from './index.ts'
-    import { openJournal } from './lib/entries/journal.ts'
+    import { openJournal } from './addons/entries/journal.ts'
     globalThis.PULL_GOSSIP_SOURCES = 'these sources'
     const folders = Array.from({ length: 12 }, (_, i) => process.argv[1] + '/' + i)
     const stores = []

@@ -9,8 +9,8 @@ import { mock } from 'node:test'
 import v8 from 'node:v8'
 import test from 'tape'
 import { createStore, type Store } from '../../../index.js'
-import type { ImageKeeperOptions } from '../../../lib/journal/image/keeper.js'
-import { measureMemory, type Memory } from '../../../lib/journal/image/memory-check.js'
+import type { ImageKeeperOptions } from '../../../addons/journal/image/keeper.js'
+import { measureMemory, type Memory } from '../../../addons/journal/image/memory-check.js'
 import { slow } from '../../support/slow.js'
 import { imageName, Machine, partName } from './machine.js'
 
@@ -132,7 +132,7 @@ test("the container's limit is the one that Node reports, if any", (t) => {
 })
 
 test("the heap's limit leaves out the young generation, whether a flag or NODE_OPTIONS sets it", slow, (t) => {
-  const script = `import { measureMemory } from './lib/journal/image/memory-check.ts'
+  const script = `import { measureMemory } from './addons/journal/image/memory-check.ts'
   console.log(measureMemory().heap.bytesMax / 2 ** 20)`
   const limitWith = (NODE_OPTIONS: string, ...flags: string[]): number =>
     Number(

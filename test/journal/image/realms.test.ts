@@ -4,7 +4,7 @@
 import { runInNewContext } from 'node:vm'
 import test from 'tape'
 import { createStore } from '../../../index.js'
-import { copyState } from '../../../lib/journal/image/state-copy.js'
+import { copyState } from '../../../addons/journal/image/state-copy.js'
 import { Machine } from './machine.js'
 
 test('a state copy does not change with the host when a column is from another realm', async (t) => {

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { createStore } from '../../../index.js'
-import { PacedSchedule } from '../../../lib/journal/image/schedule.js'
+import { PacedSchedule } from '../../../addons/journal/image/schedule.js'
 import { Clock } from '../../support/clock.js'
 import { Machine } from './machine.js'
 

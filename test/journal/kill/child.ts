@@ -10,8 +10,8 @@
  *     gap H       a gap in the events of H
  *     end A       all values and cells, after all hosts are in sync
  */
-import { journalIn } from '../../../lib/journal/open.js'
-import { createNode } from '../../../lib/entries/node.js'
+import { journalIn } from '../../../addons/journal/open.js'
+import { createNode } from '../../../addons/entries/node.js'
 import { eventually } from '../../support/deadline.js'
 
 const [host = '', port = '', folder = '', durable = 'batch', run = '', ...others] = process.argv.slice(2)

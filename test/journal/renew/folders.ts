@@ -5,9 +5,9 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { bigint, createStore, type Store, type StoreOptions } from '../../../index.js'
 import { promiseOf } from '../../../lib/host/core/journal-closer.js'
-import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
-import { ReadOnlySnapshot } from '../../../lib/journal/file/read-only-snapshot.js'
-import { openJournal, type Journal } from '../../../lib/entries/journal.js'
+import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../addons/entries/kinds.js'
+import { ReadOnlySnapshot } from '../../../addons/journal/file/read-only-snapshot.js'
+import { openJournal, type Journal } from '../../../addons/entries/journal.js'
 import { scratchFolder } from '../../support/scratch.js'
 
 export const kinds = [budget, distinct, expiringCounter, expiringRegister, slidingWindow]

@@ -1,7 +1,7 @@
 /**
  * Renews a journal, and kills its own process in the middle of a step: `killed.ts FROM TO STEP`.
  */
-import { renew } from '../../../lib/entries/journal.js'
+import { renew } from '../../../addons/entries/journal.js'
 
 const [from = '', to = '', last] = process.argv.slice(2)
 

@@ -3,8 +3,8 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import test, { type Test } from 'tape'
-import { createFullNode } from '../../../lib/entries/browser.js'
-import { createNode, memory, type GossipNode, type NodeOptions, type Transport } from '../../../lib/entries/node.js'
+import { createFullNode } from '../../../addons/entries/browser.js'
+import { createNode, memory, type GossipNode, type NodeOptions, type Transport } from '../../../addons/entries/node.js'
 import { Clock } from '../../support/clock.js'
 import { frozen, told } from '../../support/nodes.js'
 import { thrown } from '../../support/thrown.js'

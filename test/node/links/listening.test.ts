@@ -3,7 +3,7 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import test from 'tape'
-import { memory } from '../../../lib/entries/node.js'
+import { memory } from '../../../addons/entries/node.js'
 import { memberOf } from '../../support/nodes.js'
 import { codeOf } from '../../support/stores.js'
 

@@ -2,7 +2,7 @@
  * Plays a random history of a mesh: hosts write, join, crash, close and restart, links break, and
  * the network is cut. After each step, what each host says of its members must be true.
  */
-import { replicaOf } from '../../../lib/sim/checks/check.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
 import { IdleMeter } from '../../sim/idle.js'
 import { Fleet, uriOf, type Host } from './fleet.js'
 

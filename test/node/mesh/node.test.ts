@@ -2,8 +2,8 @@
  * Tests the calls, options and events of a node in a mesh, in virtual time.
  */
 import test from 'tape'
-import { createNode as createPageNode } from '../../../lib/entries/browser.js'
-import { createNode, type NodeOptions } from '../../../lib/entries/node.js'
+import { createNode as createPageNode } from '../../../addons/entries/browser.js'
+import { createNode, type NodeOptions } from '../../../addons/entries/node.js'
 import { slow } from '../../support/slow.js'
 import { thrown } from '../../support/thrown.js'
 import { Fleet, uriOf, type HostOptions } from './fleet.js'

@@ -1,7 +1,7 @@
 /**
  * Defines planted mistakes of anchors, and of the rules that a member's core follows.
  */
-import { anchorName, bodyOf } from '../../../lib/private/anchors/anchor.js'
+import { anchorName, bodyOf } from '../../../addons/private/anchors/anchor.js'
 import { anchorKind } from '../../../lib/protocol/replica/name-visibility.js'
 import type { Expire } from '../../../lib/protocol/log/expire-time.js'
 import { NameRules } from '../../../lib/protocol/replica/name-rules.js'

@@ -1,7 +1,7 @@
 /**
  * Defines planted mistakes of secrets, boxes and a member's stream.
  */
-import { after } from '../../../lib/private/cipher.js'
+import { after } from '../../../addons/private/cipher.js'
 import type { Parsed } from '../../../lib/protocol/wire/parse.js'
 import type { Mistake } from './mistake.js'
 import { replace } from './spots.js'

@@ -2,12 +2,12 @@
  * Stories about what a pub can learn from the bytes that it gets.
  */
 import { limits } from '../../../lib/base/limits.js'
-import { Boxes, type Content, type ClearFields } from '../../../lib/private/boxes.js'
-import { nonceBytes, type Cipher } from '../../../lib/private/cipher.js'
-import { openGroup } from '../../../lib/entries/private.js'
-import { nodeCipher } from '../../../lib/private/node-cipher.js'
-import { Encryptor } from '../../../lib/private/encryptor.js'
-import { Secret } from '../../../lib/private/secret.js'
+import { Boxes, type Content, type ClearFields } from '../../../addons/private/boxes.js'
+import { nonceBytes, type Cipher } from '../../../addons/private/cipher.js'
+import { openGroup } from '../../../addons/entries/private.js'
+import { nodeCipher } from '../../../addons/private/node-cipher.js'
+import { Encryptor } from '../../../addons/private/encryptor.js'
+import { Secret } from '../../../addons/private/secret.js'
 import type { Frame } from '../../../lib/protocol/wire/message.js'
 import { codeOf } from '../../support/thrown.js'
 import { secretOf } from '../groups.js'

@@ -2,7 +2,7 @@
  * Stories of what anchors cost: crossed writes, heartbeats, and members whose app lacks a kind.
  */
 import type { Store } from '../../../index.js'
-import { distinct, expiringRegister } from '../../../lib/entries/kinds.js'
+import { distinct, expiringRegister } from '../../../addons/entries/kinds.js'
 import { hour, minute, second, type Host } from '../../rooms/world.js'
 import type { Circle } from '../world/circle.js'
 import { forBoxes, withholding, type Box, type Tap } from '../world/taps.js'

@@ -2,9 +2,9 @@
  * Plays the members and pubs of a group in the world of rooms.
  */
 import type { Store } from '../../../index.js'
-import { distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
-import { openGroup, pubOptions, type Group } from '../../../lib/entries/private.js'
-import type { RoomOptions } from '../../../lib/entries/rooms.js'
+import { distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../addons/entries/kinds.js'
+import { openGroup, pubOptions, type Group } from '../../../addons/entries/private.js'
+import type { RoomOptions } from '../../../addons/entries/rooms.js'
 import { minute, second, World, type Host, type HostOptions, type Wire } from '../../rooms/world.js'
 import { secretOf } from '../groups.js'
 import { tapped, type Tap } from './taps.js'

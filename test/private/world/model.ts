@@ -6,7 +6,7 @@
  */
 import type { Store } from '../../../index.js'
 import { bigint } from '../../../lib/protocol/kinds/bigint.js'
-import { distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../lib/entries/kinds.js'
+import { distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../addons/entries/kinds.js'
 import { hour, minute, type World } from '../../rooms/world.js'
 
 type Write = { host: string; at: number; isDoubtful: boolean }

@@ -4,10 +4,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import { createSecret } from '../../../lib/entries/private.js'
+import { createSecret } from '../../../addons/entries/private.js'
 import { scratchFolder } from '../../support/scratch.js'
-import { ticketsMax } from '../../../program/common/limits.js'
-import { readTickets, type TicketFile } from '../../../program/groups/ticket-file.js'
+import { ticketsMax } from '../../../cli/common/limits.js'
+import { readTickets, type TicketFile } from '../../../cli/groups/ticket-file.js'
 
 const ticketOf = (n: number): string => `ticket1-${String(n).padStart(42, 'x')}A`
 const [one, two] = [ticketOf(1), ticketOf(2)]

@@ -4,10 +4,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Test } from 'tape'
-import { PubRequests } from '../../../lib/admission/requests.js'
-import { createSecret, openGroup, type Group } from '../../../lib/entries/private.js'
+import { PubRequests } from '../../../addons/admission/requests.js'
+import { createSecret, openGroup, type Group } from '../../../addons/entries/private.js'
 import { scratchFolder } from '../../support/scratch.js'
-import { createRooms, type ConnectOptions, type RoomsAddress } from '../../../lib/entries/rooms.js'
+import { createRooms, type ConnectOptions, type RoomsAddress } from '../../../addons/entries/rooms.js'
 import { hosted } from '../../support/built.js'
 
 export async function newGroup(): Promise<{ secret: string; group: Group }> {

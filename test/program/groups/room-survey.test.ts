@@ -2,12 +2,12 @@
  * Tests the survey of a large pub: its results, and that it pauses.
  */
 import test from 'tape'
-import { AdmissionLedger } from '../../../lib/admission/ledger.js'
-import { defaultQuota, AdmissionRules } from '../../../lib/admission/rules.js'
+import { AdmissionLedger } from '../../../addons/admission/ledger.js'
+import { defaultQuota, AdmissionRules } from '../../../addons/admission/rules.js'
 import { realTime } from '../../../lib/base/time.js'
 import { inSlices } from '../../../lib/base/turns.js'
-import type { RoomState } from '../../../program/groups/response-types.js'
-import { keptMsOf, surveyOf } from '../../../program/groups/room-survey.js'
+import type { RoomState } from '../../../cli/groups/response-types.js'
+import { keptMsOf, surveyOf } from '../../../cli/groups/room-survey.js'
 
 test('measures few rooms in each turn when one owner has 20,000', async (t) => {
   const sizes = new Map(Array.from({ length: 20_000 }, (_, i) => [`room${i}`, i]))

@@ -4,7 +4,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test from 'tape'
-import type { RoomsAnswer } from '../../../program/groups/response-types.js'
+import type { RoomsAnswer } from '../../../cli/groups/response-types.js'
 import { newKey, outcomeOf } from '../../admission/town.js'
 import { run, says } from '../../support/built.js'
 import { eventually } from '../../support/deadline.js'

@@ -3,9 +3,9 @@
  */
 import test from 'tape'
 import { createStore, link, type Store } from '../../../index.js'
-import { rowOf } from '../../../program/http/routes/status.js'
-import { NameDirectory } from '../../../program/http/state/name-directory.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import { rowOf } from '../../../cli/http/routes/status.js'
+import { NameDirectory } from '../../../cli/http/state/name-directory.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { Clock } from '../../support/clock.js'
 
 const everything = { text: '', kind: null, isServer: true }

@@ -6,7 +6,7 @@ import { IncomingMessage, ServerResponse } from 'node:http'
 import type { Socket } from 'node:net'
 import { Duplex } from 'node:stream'
 import test from 'tape'
-import { EventStream } from '../../../program/http/event-stream.js'
+import { EventStream } from '../../../cli/http/event-stream.js'
 
 /** A response whose bytes are taken as soon as they are written. */
 function swift(): ServerResponse {

@@ -3,12 +3,12 @@
  */
 import test, { type Test } from 'tape'
 import { link } from '../../../index.js'
-import { addedKinds } from '../../../program/http/routes/added-kinds.js'
-import { routesOf } from '../../../program/http/routes/all.js'
-import { HttpServer } from '../../../program/http/server.js'
-import { HostStateWatch } from '../../../program/http/state/host-state.js'
+import { addedKinds } from '../../../cli/http/routes/added-kinds.js'
+import { routesOf } from '../../../cli/http/routes/all.js'
+import { HttpServer } from '../../../cli/http/server.js'
+import { HostStateWatch } from '../../../cli/http/state/host-state.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import { expiringCounter } from '../../../lib/entries/kinds.js'
+import { expiringCounter } from '../../../addons/entries/kinds.js'
 import { nodeOf } from '../../support/nodes.js'
 import { ask, events, post, read, until } from '../../support/requests.js'
 

@@ -2,11 +2,11 @@
  * Tests what the readers of `/events` hear when the host's clock is corrected.
  */
 import test from 'tape'
-import { routesOf } from '../../../program/http/routes/all.js'
-import { HttpServer } from '../../../program/http/server.js'
-import { HostStateWatch } from '../../../program/http/state/host-state.js'
+import { routesOf } from '../../../cli/http/routes/all.js'
+import { HttpServer } from '../../../cli/http/server.js'
+import { HostStateWatch } from '../../../cli/http/state/host-state.js'
 import { Clock, doneIn } from '../../support/clock.js'
-import { createNode } from '../../../lib/entries/node.js'
+import { createNode } from '../../../addons/entries/node.js'
 import { events, until } from '../../support/requests.js'
 
 test('sends a name again when a corrected clock undoes its expiry, and then its true expiry', async (t) => {

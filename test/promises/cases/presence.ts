@@ -2,7 +2,7 @@
  * Presence shows each host that is here once, and no host that has gone.
  */
 import type { Store } from '../../../index.js'
-import { presence } from '../../../lib/entries/records.js'
+import { presence } from '../../../addons/entries/records.js'
 import { arrivalMs, hour, minute, second } from '../world/time.js'
 import type { Case } from '../world/world.js'
 

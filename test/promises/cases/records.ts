@@ -2,7 +2,7 @@
  * The rows of a list arrive whole and in one order. Their edits merge, and their deletions are final.
  */
 import type { Store } from '../../../index.js'
-import { records } from '../../../lib/entries/records.js'
+import { records } from '../../../addons/entries/records.js'
 import { holdsText, titles } from '../../records/lists.js'
 import { arrivalMs, minute, second } from '../world/time.js'
 import type { Case } from '../world/world.js'

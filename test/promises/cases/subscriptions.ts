@@ -2,7 +2,7 @@
  * Subscribers hear of every new value, until their store closes.
  */
 import type { Store } from '../../../index.js'
-import { presence, records } from '../../../lib/entries/records.js'
+import { presence, records } from '../../../addons/entries/records.js'
 import { arrivalMs, minute, second } from '../world/time.js'
 import { watchValues } from '../world/watch.js'
 import type { Case } from '../world/world.js'

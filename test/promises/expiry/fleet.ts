@@ -2,8 +2,8 @@
  * Runs a hub and two edges, and takes them off the network in the ways that real hosts leave it.
  */
 import type { Store } from '../../../index.js'
-import type { RoomJournals } from '../../../lib/entries/rooms.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import type { RoomJournals } from '../../../addons/entries/rooms.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { connectionOf } from '../../client/wire.js'
 import { World as Pages, type Page } from '../../client/world.js'
 import { Wire } from '../../rooms/world/wire.js'

@@ -6,7 +6,7 @@
  * write meanwhile. In a third of the histories, each clock is up to 25 seconds off.
  */
 import type { Store } from '../../../index.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { modes } from '../world/modes.js'
 import { hour, minute, second } from '../world/time.js'
 import { Fleet, type Host } from './fleet.js'

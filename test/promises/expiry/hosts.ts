@@ -2,11 +2,11 @@
  * Starts the hosts of each sort of store on their journals. A history sees no difference between them.
  */
 import { createStore, type Duplex, type Store } from '../../../index.js'
-import { bounds, createStore as createPageStore, journals as journalsPart } from '../../../lib/entries/browser.js'
-import { register, set } from '../../../lib/entries/kinds.js'
-import { createNode, type Transport } from '../../../lib/entries/node.js'
-import { createRooms, type RoomJournals, type RoomOptions, type Rooms } from '../../../lib/entries/rooms.js'
-import { Groups } from '../../../lib/groups/groups.js'
+import { bounds, createStore as createPageStore, journals as journalsPart } from '../../../addons/entries/browser.js'
+import { register, set } from '../../../addons/entries/kinds.js'
+import { createNode, type Transport } from '../../../addons/entries/node.js'
+import { createRooms, type RoomJournals, type RoomOptions, type Rooms } from '../../../addons/entries/rooms.js'
+import { Groups } from '../../../addons/groups/groups.js'
 import type { Connection } from '../../../lib/transport/connection.js'
 import { deviceWith } from '../world/device.js'
 import { modes } from '../world/modes.js'

@@ -2,7 +2,7 @@
  * Gives one run of a host its timers and clocks. While the machine sleeps, only its time of day goes on.
  */
 import type { Time } from '../../../lib/base/time.js'
-import type { VirtualClock } from '../../../lib/sim/clock.js'
+import type { VirtualClock } from '../../../addons/sim/clock.js'
 import { Process } from '../../rooms/world/process.js'
 
 export class Machine implements Time {

@@ -2,10 +2,10 @@
  * Simulates a device with one tab, which has joined some groups and has never connected.
  */
 import { ignore } from '../../../lib/base/pull.js'
-import { emptyContents } from '../../../lib/groups/catalog.js'
-import { newGroup } from '../../../lib/groups/group-row.js'
-import type { Device, Versioned } from '../../../lib/groups/device.js'
-import { createRooms } from '../../../lib/entries/rooms.js'
+import { emptyContents } from '../../../addons/groups/catalog.js'
+import { newGroup } from '../../../addons/groups/group-row.js'
+import type { Device, Versioned } from '../../../addons/groups/device.js'
+import { createRooms } from '../../../addons/entries/rooms.js'
 import { journalsInMemory } from './journals.js'
 import { invitations } from './modes.js'
 import type { WorldTime } from './time.js'

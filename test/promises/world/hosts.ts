@@ -2,8 +2,8 @@
  * Starts users and pubs, as single stores or as rooms. The cases see no difference.
  */
 import { createStore, type Duplex, type Store } from '../../../index.js'
-import { Groups } from '../../../lib/groups/groups.js'
-import { createRooms, type RoomOptions, type Rooms } from '../../../lib/entries/rooms.js'
+import { Groups } from '../../../addons/groups/groups.js'
+import { createRooms, type RoomOptions, type Rooms } from '../../../addons/entries/rooms.js'
 import { deviceWith } from './device.js'
 import { startFromImage } from './imaged-journal.js'
 import { journalsInMemory } from './journals.js'

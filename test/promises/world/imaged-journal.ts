@@ -2,10 +2,10 @@
  * Prepares a file journal from which a store starts by its image.
  */
 import { createStore, type StoreOptions } from '../../../index.js'
-import type { Journal } from '../../../lib/entries/journal.js'
-import { ImageKeeper } from '../../../lib/journal/image/keeper.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { FaultyDisk } from '../../../lib/sim/disk.js'
+import type { Journal } from '../../../addons/entries/journal.js'
+import { ImageKeeper } from '../../../addons/journal/image/keeper.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { FaultyDisk } from '../../../addons/sim/disk.js'
 import { AskedSchedule, journalOn } from '../../journal/image/machine.js'
 import type { WorldTime } from './time.js'
 

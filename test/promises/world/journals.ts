@@ -2,9 +2,9 @@
  * Keeps the journals of rooms in memory. Their writes take virtual time.
  */
 import type { Time } from '../../../lib/base/time.js'
-import type { RoomJournals } from '../../../lib/entries/rooms.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import type { RoomJournals } from '../../../addons/entries/rooms.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 
 export function journalsInMemory(time: Time): RoomJournals {
   const [shelves, chance] = [new Map<string, Shelf>(), new Chance(1)]

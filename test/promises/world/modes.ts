@@ -1,10 +1,10 @@
 /**
  * Gives the names and options by which plain stores, signed stores and groups differ.
  */
-import type { Invitation } from '../../../lib/groups/invitation.js'
-import { createSecret, openGroup, pubOptions, type Group } from '../../../lib/entries/private.js'
-import type { RoomOptions } from '../../../lib/entries/rooms.js'
-import { signed } from '../../../lib/entries/signed.js'
+import type { Invitation } from '../../../addons/groups/invitation.js'
+import { createSecret, openGroup, pubOptions, type Group } from '../../../addons/entries/private.js'
+import type { RoomOptions } from '../../../addons/entries/rooms.js'
+import { signed } from '../../../addons/entries/signed.js'
 import { person } from '../../signed/hosts.js'
 import type { Mode } from './sort.js'
 

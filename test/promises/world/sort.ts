@@ -1,7 +1,7 @@
 /**
  * Describes a sort of store, on which the suite of promises runs.
  */
-import type { Rooms, RoomsOptions } from '../../../lib/entries/rooms.js'
+import type { Rooms, RoomsOptions } from '../../../addons/entries/rooms.js'
 import type { WorldTime } from './time.js'
 
 export type Mode = 'plain' | 'signed' | 'group'

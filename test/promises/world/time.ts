@@ -2,7 +2,7 @@
  * Runs a virtual clock beside promises and real IO. Real IO takes no virtual time, so a busy
  * machine causes no timeout.
  */
-import { VirtualClock } from '../../../lib/sim/clock.js'
+import { VirtualClock } from '../../../addons/sim/clock.js'
 
 export const [second, minute, hour] = [1_000, 60_000, 3_600_000]
 

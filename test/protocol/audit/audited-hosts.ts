@@ -1,7 +1,7 @@
 /**
  * Creates simulated hosts that audit often, and makes them lose cells.
  */
-import { Network, type SimHost } from '../../../lib/entries/sim.js'
+import { Network, type SimHost } from '../../../addons/entries/sim.js'
 
 export const brisk = { pingMs: 500, timeoutMs: 4_000, helloMs: 2_000, graceMs: 4_000, skewMsMax: 400 }
 

@@ -2,10 +2,10 @@
  * Tests `prove` and `read({ peers })`, which ask whether peers hold the same content of a name.
  */
 import test from 'tape'
-import { Network, type SimHost } from '../../../lib/entries/sim.js'
+import { Network, type SimHost } from '../../../addons/entries/sim.js'
 import { slow } from '../../support/slow.js'
 import { codeOf } from '../../support/stores.js'
-import { replicaOf } from '../../../lib/sim/checks/check.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
 import { flip } from '../../support/corrupt-cell.js'
 import { line } from './audited-hosts.js'
 

@@ -6,8 +6,8 @@
  *
  * No host may expect it while it is away. In the end, all must keep and expect it as before.
  */
-import { Chance } from '../../../lib/sim/chance.js'
-import { VirtualClock } from '../../../lib/sim/clock.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { VirtualClock } from '../../../addons/sim/clock.js'
 import { Party, World } from './party.js'
 import { eventFaults, pairFaults } from './round.js'
 

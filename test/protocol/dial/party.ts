@@ -6,13 +6,13 @@
  * each direction. When a wire dies, each end notices after its own delay. The address `m:service`
  * resolves to all listening hosts.
  */
-import { ActionQueue } from '../../../lib/node/links/action-queue.js'
+import { ActionQueue } from '../../../addons/node/links/action-queue.js'
 import type { DialAction, DialInput } from '../../../lib/protocol/dial/actions.js'
 import { Dial } from '../../../lib/protocol/dial/dial.js'
 import type { Link, LinkEnd, LinkMessage } from '../../../lib/protocol/dial/link.js'
 import type { DialAttempt } from '../../../lib/protocol/dial/target.js'
 import { limits, type Limits } from '../../../lib/base/limits.js'
-import type { VirtualClock } from '../../../lib/sim/clock.js'
+import type { VirtualClock } from '../../../addons/sim/clock.js'
 
 /** Returns a random number from 0 to below 1. */
 export type Random = () => number

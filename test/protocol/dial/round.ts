@@ -5,8 +5,8 @@
  * After a quiet time, both ends of each kept pair must hold the same single link. Only an injected
  * fault may end a link. Rounds without faults, or with one half-open link, have stricter checks.
  */
-import { Chance } from '../../../lib/sim/chance.js'
-import { VirtualClock } from '../../../lib/sim/clock.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { VirtualClock } from '../../../addons/sim/clock.js'
 import { limits } from '../../../lib/base/limits.js'
 import { Party, Spoofer, World, type End } from './party.js'
 

@@ -2,7 +2,7 @@
  * Tests that a joining host, which lacks older events, causes no gap at other hosts.
  */
 import test from 'tape'
-import { Network } from '../../../lib/entries/sim.js'
+import { Network } from '../../../addons/entries/sim.js'
 import { gapAfterMs, joiningBehindRelays, joiningHost } from '../../sim/join-during-events.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { slow } from '../../support/slow.js'

@@ -18,10 +18,10 @@ import {
   type Gap,
   type Json
 } from '../../../index.js'
-import { openJournal } from '../../../lib/entries/journal.js'
-import { createBus as createNodeBus } from '../../../lib/entries/node.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { openJournal } from '../../../addons/entries/journal.js'
+import { createBus as createNodeBus } from '../../../addons/entries/node.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { Clock } from '../../support/clock.js'
 import { rejected } from '../../journal/places.js'
 import { thrown } from '../../support/thrown.js'

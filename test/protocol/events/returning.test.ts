@@ -4,7 +4,7 @@
  */
 import test from 'tape'
 import type { StreamOptions } from '../../../index.js'
-import { Network } from '../../../lib/entries/sim.js'
+import { Network } from '../../../addons/entries/sim.js'
 
 /** What a host hears, and is told as gaps, that missed 50 events. Their emitter, 200 ms away, keeps them all. A host nearby, whose answer comes first, keeps 5. */
 function missed(emitterStream: StreamOptions = {}): { heard: number; gaps: [number, number][] } {

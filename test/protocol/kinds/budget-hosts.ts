@@ -2,7 +2,7 @@
  * Creates stores with budgets in virtual time.
  */
 import type { Store } from '../../../index.js'
-import { budget, type Budget } from '../../../lib/entries/kinds.js'
+import { budget, type Budget } from '../../../addons/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 

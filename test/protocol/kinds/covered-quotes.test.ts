@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { link, type Store } from '../../../index.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'

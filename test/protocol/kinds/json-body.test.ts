@@ -4,8 +4,8 @@
  */
 import test from 'tape'
 import { link, type Json } from '../../../index.js'
-import { bounds, createStore as createPageStore } from '../../../lib/entries/browser.js'
-import { expiringRegister } from '../../../lib/entries/kinds.js'
+import { bounds, createStore as createPageStore } from '../../../addons/entries/browser.js'
+import { expiringRegister } from '../../../addons/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
 import { FakePeer, storeAt } from '../../support/stores.js'

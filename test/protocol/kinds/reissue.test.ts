@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { link, type Store } from '../../../index.js'
-import { budget, expiringCounter, slidingWindow } from '../../../lib/entries/kinds.js'
+import { budget, expiringCounter, slidingWindow } from '../../../addons/entries/kinds.js'
 import { storeAt } from '../../support/stores.js'
 import { Pair } from '../lives/pair.js'
 

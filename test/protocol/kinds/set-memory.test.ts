@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Store } from '../../../index.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { Clock } from '../../support/clock.js'
 import { codeOf, storeAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'

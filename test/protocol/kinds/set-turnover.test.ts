@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { bigint, link, type Store } from '../../../index.js'
-import { replicaOf } from '../../../lib/sim/checks/check.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt, storesAt } from '../../support/stores.js'
 import { slow } from '../../support/slow.js'

@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import { link, type Store, type StoreOptions } from '../../../index.js'
-import { expiringRegister } from '../../../lib/entries/kinds.js'
-import { records } from '../../../lib/entries/records.js'
+import { expiringRegister } from '../../../addons/entries/kinds.js'
+import { records } from '../../../addons/entries/records.js'
 import { ann, bob, hostOf } from '../../signed/hosts.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'

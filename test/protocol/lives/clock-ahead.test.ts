@@ -5,9 +5,9 @@
  */
 import test from 'tape'
 import { createStore, link, type Store, type StoreOptions } from '../../../index.js'
-import { budget } from '../../../lib/entries/kinds.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { budget } from '../../../addons/entries/kinds.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { Clock } from '../../support/clock.js'
 import { plant, replace } from '../../sim/plant.js'
 

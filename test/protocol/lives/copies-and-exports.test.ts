@@ -4,9 +4,9 @@
 import { setImmediate } from 'node:timers/promises'
 import test from 'tape'
 import { createBus, createGossip, createStore, link, type Store } from '../../../index.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { replicaOf } from '../../../lib/sim/checks/check.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { FakePeer, storeAt } from '../../support/stores.js'
 import { Pair } from './pair.js'
 

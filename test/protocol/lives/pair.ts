@@ -3,9 +3,9 @@
  */
 import { setImmediate } from 'node:timers/promises'
 import { link, type Store, type StoreOptions } from '../../../index.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { VirtualClock } from '../../../lib/sim/clock.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { VirtualClock } from '../../../addons/sim/clock.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { storeAt } from '../../support/stores.js'
 
 /** A host with a journal, and its peer without one. */

@@ -3,9 +3,9 @@
  */
 import test from 'tape'
 import { link } from '../../../index.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { replicaOf } from '../../../lib/sim/checks/check.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { plant, replace } from '../../sim/plant.js'
 import { hello, made } from '../../sim/world.js'
 import { FakePeer, storeAt } from '../../support/stores.js'

@@ -4,7 +4,7 @@
 import * as fc from 'fast-check'
 import test from 'tape'
 import { SeqSet } from '../../../lib/protocol/log/seq-set.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { holds } from '../../support/property.js'
 import { slow } from '../../support/slow.js'
 

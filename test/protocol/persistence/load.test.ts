@@ -6,7 +6,7 @@ import test from 'tape'
 import { createStore } from '../../../index.js'
 import { cellKey, contentOf } from '../../../lib/protocol/persistence/entries.js'
 import type { Entry, Journal } from '../../../lib/protocol/persistence/journal.js'
-import { replicaOf } from '../../../lib/sim/checks/check.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
 import { holds } from '../../support/property.js'
 import { slow } from '../../support/slow.js'
 

@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import { limits } from '../../../lib/base/limits.js'
-import type { Done, Journal } from '../../../lib/entries/journal.js'
-import { Chance, Shelf } from '../../../lib/entries/sim.js'
+import type { Done, Journal } from '../../../addons/entries/journal.js'
+import { Chance, Shelf } from '../../../addons/entries/sim.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 

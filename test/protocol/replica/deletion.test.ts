@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Store } from '../../../index.js'
-import { replicaOf } from '../../../lib/sim/checks/check.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 

@@ -3,9 +3,9 @@
  */
 import test from 'tape'
 import type { Store } from '../../../index.js'
-import { distinct } from '../../../lib/entries/kinds.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { Shelf } from '../../../lib/sim/journal.js'
+import { distinct } from '../../../addons/entries/kinds.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { Clock } from '../../support/clock.js'
 import { join, storeAt } from '../../support/stores.js'
 import { codeOf, thrown } from '../../support/thrown.js'

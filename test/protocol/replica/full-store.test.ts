@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { bigint, link, type Limits, type Store } from '../../../index.js'
-import { expiringRegister } from '../../../lib/entries/kinds.js'
+import { expiringRegister } from '../../../addons/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { FakePeer, storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'

@@ -2,8 +2,8 @@
  * Tests that a running author takes no change as its own that it did not write.
  */
 import test from 'tape'
-import { Network } from '../../../lib/entries/sim.js'
-import { replicaOf } from '../../../lib/sim/checks/check.js'
+import { Network } from '../../../addons/entries/sim.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
 import { plant, replace, type Patch } from '../../sim/plant.js'
 
 type Story = {

@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs'
 import test from 'tape'
-import { parseRequest } from '../../../lib/client/server/parse-requests.js'
+import { parseRequest } from '../../../addons/client/server/parse-requests.js'
 import { limits } from '../../../lib/base/limits.js'
 import { parseAll } from '../../../lib/protocol/wire/parse-optional.js'
-import { parseMessage } from '../../../lib/rooms/wire/messages.js'
+import { parseMessage } from '../../../addons/rooms/wire/messages.js'
 import { manual, root } from '../../docs/pages.js'
 
 /** A line of a session, or a single frame of v1.ndjson, which has no sender. */

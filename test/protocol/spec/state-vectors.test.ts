@@ -4,7 +4,7 @@
  */
 import test from 'tape'
 import type { Store } from '../../../index.js'
-import { records } from '../../../lib/entries/records.js'
+import { records } from '../../../addons/entries/records.js'
 import { pageOf } from '../../docs/pages.js'
 import { ann, bob, carl, eve, give, Hand, hashOf, hostOf, seal } from '../../signed/hosts.js'
 import { Clock } from '../../support/clock.js'

@@ -5,9 +5,9 @@
  */
 import test from 'tape'
 import { createStore, link, type Counter, type Rights, type Store } from '../../../index.js'
-import { VirtualClock } from '../../../lib/sim/clock.js'
-import { Network } from '../../../lib/sim/network.js'
-import { simulate } from '../../../lib/sim/simulation.js'
+import { VirtualClock } from '../../../addons/sim/clock.js'
+import { Network } from '../../../addons/sim/network.js'
+import { simulate } from '../../../addons/sim/simulation.js'
 import { behindEachOther, latestAfterSilence, lostBehindEvents } from '../../sim/stories.js'
 import { FakePeer } from '../../support/stores.js'
 import { slow } from '../../support/slow.js'

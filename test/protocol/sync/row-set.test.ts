@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { RowSet } from '../../../lib/protocol/sync/row-set.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 
 test('yields each row once when rows are added and deleted while it drains', (t) => {
   for (const first of [0, 2 ** 31 - 50]) {

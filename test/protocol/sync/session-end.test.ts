@@ -5,7 +5,7 @@
 import test, { type Test } from 'tape'
 import { hello, met, one, World } from '../../sim/world.js'
 import { createStore, isGossipError } from '../../../index.js'
-import { connect, createServer } from '../../../lib/entries/tcp.js'
+import { connect, createServer } from '../../../addons/entries/tcp.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { Clock } from '../../support/clock.js'
 

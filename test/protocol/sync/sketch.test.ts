@@ -2,7 +2,7 @@
  * Tests how two hosts compare long version vectors by sketches.
  */
 import test from 'tape'
-import { createStore as createPageStore } from '../../../lib/entries/browser.js'
+import { createStore as createPageStore } from '../../../addons/entries/browser.js'
 import { Club } from '../../private/groups.js'
 import { crowd, crowdedPair, crowdFrames, keysIn, sketchStories } from '../../sim/sketch-stories.js'
 import { hello, made, World } from '../../sim/world.js'

@@ -7,8 +7,8 @@
  */
 import test from 'tape'
 import * as index from '../../../index.js'
-import { createNode, memory } from '../../../lib/entries/node.js'
-import * as sim from '../../../lib/entries/sim.js'
+import { createNode, memory } from '../../../addons/entries/node.js'
+import * as sim from '../../../addons/entries/sim.js'
 import { seedsOf, testOnce, toldOf } from '../../sim/seeds.js'
 import { findWithout, revertedFixes } from './reverted-fixes.js'
 import { packetHistory } from './packets.js'

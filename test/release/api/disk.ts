@@ -5,7 +5,7 @@
  * the rest. The last batch can be truncated afterwards, as by a snapshot during a write.
  */
 import { type Time } from '../../../index.js'
-import { type Done, type Durable, type Entry, type Journal } from '../../../lib/entries/journal.js'
+import { type Done, type Durable, type Entry, type Journal } from '../../../addons/entries/journal.js'
 import { type Chance } from './chance.js'
 
 const writeMs = 2

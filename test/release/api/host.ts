@@ -11,7 +11,7 @@ import { type Change, type Model, type Write } from './model.js'
 import { Reader } from './reader.js'
 
 /** The package that is played: that of today, or another version of it. */
-export type Api = typeof import('../../../index.js') & Pick<typeof import('../../../lib/entries/sim.js'), 'VirtualClock'>
+export type Api = typeof import('../../../index.js') & Pick<typeof import('../../../addons/entries/sim.js'), 'VirtualClock'>
 export type Clock = InstanceType<Api['VirtualClock']>
 
 /** When names end, by the time since the history began. */

@@ -2,14 +2,14 @@
  * Plays random histories of nodes that send packets, in virtual time. Each accepted packet must
  * arrive once and in order, or be reported as lost. A lost packet may arrive only if it was sent.
  */
-import { type GossipNode, type NodeOptions, type Transport } from '../../../lib/entries/node.js'
+import { type GossipNode, type NodeOptions, type Transport } from '../../../addons/entries/node.js'
 import { Chance } from './chance.js'
 import { type Clock } from './host.js'
 
 /** The package that is played. */
 export type Nodes =
-  & Pick<typeof import('../../../lib/entries/node.js'), 'createNode' | 'memory'>
-  & Pick<typeof import('../../../lib/entries/sim.js'), 'VirtualClock'>
+  & Pick<typeof import('../../../addons/entries/node.js'), 'createNode' | 'memory'>
+  & Pick<typeof import('../../../addons/entries/sim.js'), 'VirtualClock'>
 type Packet = { id: number; from: string; to: string; heard: number; lost: 'no' | 'unsent' | 'sent' }
 
 const hosts = ['alpha', 'beta', 'gamma']

@@ -7,7 +7,7 @@
  */
 import { parseArgs } from 'node:util'
 import * as index from '../../../index.js'
-import * as sim from '../../../lib/entries/sim.js'
+import * as sim from '../../../addons/entries/sim.js'
 import { explore, lines } from './play.js'
 
 const { values } = parseArgs({

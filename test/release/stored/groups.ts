@@ -3,9 +3,9 @@
  */
 import type { Test } from 'tape'
 import { ignore } from '../../../lib/base/pull.js'
-import * as members from '../../../lib/entries/groups.js'
-import { roomOf } from '../../../lib/entries/private.js'
-import * as pubs from '../../../lib/entries/pub.js'
+import * as members from '../../../addons/entries/groups.js'
+import { roomOf } from '../../../addons/entries/private.js'
+import * as pubs from '../../../addons/entries/pub.js'
 import { join } from '../../admission/town.js'
 import { eventually } from '../../support/deadline.js'
 import { scratchFolder } from '../../support/scratch.js'

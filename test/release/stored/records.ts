@@ -3,9 +3,9 @@
  */
 import { join } from 'node:path'
 import * as main from '../../../index.js'
-import * as files from '../../../lib/entries/journal.js'
-import * as lists from '../../../lib/entries/records.js'
-import * as signing from '../../../lib/entries/signed.js'
+import * as files from '../../../addons/entries/journal.js'
+import * as lists from '../../../addons/entries/records.js'
+import * as signing from '../../../addons/entries/signed.js'
 import { eventually } from '../../support/deadline.js'
 import { load, type Sample } from './sample.js'
 

@@ -2,8 +2,8 @@
  * Samples of signed stores: their signatures, and the follows, blocks and strays of a follow graph.
  */
 import * as main from '../../../index.js'
-import * as files from '../../../lib/entries/journal.js'
-import * as signing from '../../../lib/entries/signed.js'
+import * as files from '../../../addons/entries/journal.js'
+import * as signing from '../../../addons/entries/signed.js'
 import { bob, carl, eve, net, person } from '../../signed/hosts.js'
 import { eventually } from '../../support/deadline.js'
 import { load, type Sample } from './sample.js'

@@ -3,7 +3,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { isGossipError } from '../../../lib/base/errors.js'
-import type { PendingRoom } from '../../../lib/rooms/events.js'
+import type { PendingRoom } from '../../../addons/rooms/events.js'
 import { idleFaults } from '../idle.js'
 import { loadsDuring } from '../stories/story.js'
 import { minute, second, type Host } from '../world.js'

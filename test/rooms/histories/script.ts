@@ -3,7 +3,7 @@
  *
  * A script is plain data, and stays valid when steps are left out. So a failure can be shrunk.
  */
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import type { HostOptions } from '../world.js'
 import { indexName } from '../world/disk.js'
 import type { Notice, WireOptions } from '../world/wire.js'

@@ -1,7 +1,7 @@
 /**
  * Hosts whose rooms are plain or signed, and are put away a second after their last use.
  */
-import { signed } from '../../../lib/entries/signed.js'
+import { signed } from '../../../addons/entries/signed.js'
 import { person } from '../../signed/hosts.js'
 import { second, type Host, type HostOptions, type World } from '../world.js'
 import { room } from '../world/host.js'

@@ -5,7 +5,7 @@
  *     hold    writes to many rooms that are all open at once, and closes
  */
 import { writeSync } from 'node:fs'
-import { createRooms } from '../../../lib/entries/rooms.js'
+import { createRooms } from '../../../addons/entries/rooms.js'
 
 const [task, journal = '', count = '0'] = process.argv.slice(2)
 const rooms = await createRooms({ host: 'ann', journal, limits: task === 'churn' ? { openMax: 2 } : {} })

@@ -3,7 +3,7 @@
  */
 import { join } from 'node:path'
 import pull from 'pull-stream'
-import { createRooms, type RoomsOptions } from '../../../lib/entries/rooms.js'
+import { createRooms, type RoomsOptions } from '../../../addons/entries/rooms.js'
 import { until } from '../../support/deadline.js'
 import { codeOf } from '../../support/thrown.js'
 

@@ -3,9 +3,9 @@
  */
 import { withLimits } from '../../../lib/base/limits.js'
 import { realTime } from '../../../lib/base/time.js'
-import type { Disk } from '../../../lib/journal/file/disk.js'
-import { FileJournal } from '../../../lib/journal/file/file.js'
-import type { RoomJournals } from '../../../lib/entries/rooms.js'
+import type { Disk } from '../../../addons/journal/file/disk.js'
+import { FileJournal } from '../../../addons/journal/file/file.js'
+import type { RoomJournals } from '../../../addons/entries/rooms.js'
 
 type File = { readonly inode: number; bytes: Buffer; synced: Buffer }
 

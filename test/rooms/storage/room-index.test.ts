@@ -2,8 +2,8 @@
  * Tests the index of rooms on a simulated disk: its format, its writes, and its size.
  */
 import test from 'tape'
-import type { RoomJournals } from '../../../lib/rooms/storage/journals.js'
-import { RoomIndex } from '../../../lib/rooms/storage/room-index.js'
+import type { RoomJournals } from '../../../addons/rooms/storage/journals.js'
+import { RoomIndex } from '../../../addons/rooms/storage/room-index.js'
 import { all, close, held, Place, rejected, write } from '../../journal/places.js'
 import { codeOf } from '../../support/thrown.js'
 

@@ -1,7 +1,7 @@
 /**
  * Stories of the promise that connected hosts converge on a room, also while it is closed at both.
  */
-import { createSecret, openGroup, pubOptions } from '../../../lib/entries/private.js'
+import { createSecret, openGroup, pubOptions } from '../../../addons/entries/private.js'
 import { hour, minute, second } from '../world.js'
 import { countsAt, numbered, pair, type Stories } from './story.js'
 

@@ -1,7 +1,7 @@
 /**
  * Stories of the promise that a host holds only what it allows, and of rights and follows that change.
  */
-import type { Signed } from '../../../lib/signed/signed.js'
+import type { Signed } from '../../../addons/signed/signed.js'
 import { person, type Person } from '../../signed/hosts.js'
 import { hour, minute, second, type Host, type World } from '../world.js'
 import { countsAt, pair, signedBy, signer, type Stories } from './story.js'

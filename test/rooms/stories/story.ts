@@ -3,8 +3,8 @@
  */
 import { Follows } from '../../../lib/protocol/signed/follows.js'
 import type { Cryptography } from '../../../lib/protocol/signed/cryptography.js'
-import { nodeCryptography } from '../../../lib/signed/node-crypto.js'
-import { Signed } from '../../../lib/signed/signed.js'
+import { nodeCryptography } from '../../../addons/signed/node-crypto.js'
+import { Signed } from '../../../addons/signed/signed.js'
 import type { Person } from '../../signed/hosts.js'
 import type { Host, HostOptions, World } from '../world.js'
 

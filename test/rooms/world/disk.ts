@@ -4,12 +4,12 @@
  */
 import { GossipError } from '../../../lib/base/errors.js'
 import { limits } from '../../../lib/base/limits.js'
-import type { Disk, DiskFile } from '../../../lib/journal/file/disk.js'
-import { FileJournal } from '../../../lib/journal/file/file.js'
+import type { Disk, DiskFile } from '../../../addons/journal/file/disk.js'
+import { FileJournal } from '../../../addons/journal/file/file.js'
 import type { Journal } from '../../../lib/protocol/persistence/journal.js'
-import type { RoomJournals } from '../../../lib/rooms/storage/journals.js'
-import type { Chance } from '../../../lib/sim/chance.js'
-import { FaultyDisk } from '../../../lib/sim/disk.js'
+import type { RoomJournals } from '../../../addons/rooms/storage/journals.js'
+import type { Chance } from '../../../addons/sim/chance.js'
+import { FaultyDisk } from '../../../addons/sim/disk.js'
 import type { Process } from './process.js'
 
 /** The name of the index among the journals. */

@@ -2,8 +2,8 @@
  * A simulated host of rooms. Its disk and its options outlive its processes.
  */
 import type { Store } from '../../../index.js'
-import type { PendingRoom } from '../../../lib/rooms/events.js'
-import { createRooms } from '../../../lib/entries/rooms.js'
+import type { PendingRoom } from '../../../addons/rooms/events.js'
+import { createRooms } from '../../../addons/entries/rooms.js'
 import type { World } from '../world.js'
 import { RoomDisk } from './disk.js'
 import { Process } from './process.js'

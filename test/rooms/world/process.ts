@@ -2,7 +2,7 @@
  * The timers of one simulated process. None of them fires after the process is killed.
  */
 import type { Time } from '../../../lib/base/time.js'
-import type { VirtualClock } from '../../../lib/sim/clock.js'
+import type { VirtualClock } from '../../../addons/sim/clock.js'
 
 export class Process implements Time {
   #isRunning = true

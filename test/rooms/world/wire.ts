@@ -4,8 +4,8 @@
 import { GossipError } from '../../../lib/base/errors.js'
 import type { Duplex, Source, Through } from '../../../lib/base/pull.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
-import type { VirtualClock } from '../../../lib/sim/clock.js'
-import { Pipe } from '../../../lib/sim/pipe.js'
+import type { VirtualClock } from '../../../addons/sim/clock.js'
+import { Pipe } from '../../../addons/sim/pipe.js'
 import type { Process } from './process.js'
 
 /** One end of a wire. */

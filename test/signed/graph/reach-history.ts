@@ -1,7 +1,7 @@
 /**
  * Plays random edits of many people's lists, and compares a graph's reach with a plain full walk.
  */
-import type { Identity } from '../../../lib/entries/signed.js'
+import type { Identity } from '../../../addons/entries/signed.js'
 import { Hand, person, seal, type Person } from '../hosts.js'
 import { World, type Device } from './world.js'
 

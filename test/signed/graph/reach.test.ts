@@ -2,8 +2,8 @@
  * Tests who is in reach: against a plain walk, when a limit cuts lists, and what an edit costs.
  */
 import test from 'tape'
-import { GraphSigning } from '../../../lib/signed/graph-signing.js'
-import type { FollowGraphOptions } from '../../../lib/entries/signed.js'
+import { GraphSigning } from '../../../addons/signed/graph-signing.js'
+import type { FollowGraphOptions } from '../../../addons/entries/signed.js'
 import { replacerOf } from '../../sim/plant.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { method } from '../../sim/spot.js'

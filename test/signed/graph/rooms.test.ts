@@ -2,7 +2,7 @@
  * Tests follow graphs in rooms that sync while they are closed.
  */
 import test from 'tape'
-import { followGraph, signed } from '../../../lib/entries/signed.js'
+import { followGraph, signed } from '../../../addons/entries/signed.js'
 import { minute, World } from '../../rooms/world.js'
 import { ann, bob, carl, eve, net, person, type Person } from '../hosts.js'
 import { slow } from '../../support/slow.js'

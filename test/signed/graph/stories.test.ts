@@ -2,7 +2,7 @@
  * Tells what the users of a follow graph expect: no post is lost, devices agree, and limits speak.
  */
 import test from 'tape'
-import { records } from '../../../lib/entries/records.js'
+import { records } from '../../../addons/entries/records.js'
 import { slow } from '../../support/slow.js'
 import { thrown } from '../../support/thrown.js'
 import { ann, bob, carl, eve, Hand, person } from '../hosts.js'

@@ -2,7 +2,7 @@
  * Tests that a host applies the deletions of a stray, and takes nothing else from it.
  */
 import test from 'tape'
-import { records } from '../../../lib/entries/records.js'
+import { records } from '../../../addons/entries/records.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'

@@ -1,7 +1,7 @@
 /**
  * Plays the deletions of a person whom a pub has unfollowed.
  */
-import { records } from '../../../lib/entries/records.js'
+import { records } from '../../../addons/entries/records.js'
 import { bob, carl, eve } from '../hosts.js'
 import { World, type Device } from './world.js'
 

@@ -1,7 +1,7 @@
 /**
  * Stories about what follows, unfollows and blocks make sessions send. Planted bugs must fail them.
  */
-import { records } from '../../../lib/entries/records.js'
+import { records } from '../../../addons/entries/records.js'
 import { ann, bob, eve, person } from '../hosts.js'
 import { World, type Device, type DeviceOptions } from './world.js'
 

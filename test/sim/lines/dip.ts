@@ -1,7 +1,7 @@
 /**
  * Plays a writer that fills most of its line, while the line falls to a third of its speed for some seconds.
  */
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { BufferedLine } from './buffered-line.js'
 
 export type Dip = {

@@ -1,8 +1,8 @@
 /**
  * Defines planted bugs of the journal.
  */
-import { replicaOf } from '../../../lib/sim/checks/check.js'
-import { Network } from '../../../lib/entries/sim.js'
+import { replicaOf } from '../../../addons/sim/checks/check.js'
+import { Network } from '../../../addons/entries/sim.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 import type { JournaledOptions } from '../journaled.js'

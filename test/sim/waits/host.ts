@@ -2,7 +2,7 @@
  * One process whose program pipes its own streams: a real store or flood, and what was done with it.
  */
 import { createFlood, createStore, type Store } from '../../../index.js'
-import type { Shelf } from '../../../lib/sim/journal.js'
+import type { Shelf } from '../../../addons/sim/journal.js'
 import { hour, type World } from '../../rooms/world.js'
 import { Process } from '../../rooms/world/process.js'
 import { Expected } from './expected.js'

@@ -2,13 +2,13 @@
  * Gives the names and options of signed stores, follow graphs and the members of a private group.
  */
 import type { StoreOptions } from '../../../index.js'
-import { createSecret, openGroup } from '../../../lib/entries/private.js'
-import { followGraph, type FollowGraph, type Identity } from '../../../lib/entries/signed.js'
+import { createSecret, openGroup } from '../../../addons/entries/private.js'
+import { followGraph, type FollowGraph, type Identity } from '../../../addons/entries/signed.js'
 import type { Cryptography } from '../../../lib/protocol/signed/cryptography.js'
 import { Follows } from '../../../lib/protocol/signed/follows.js'
 import { identityIn } from '../../../lib/protocol/signed/identity.js'
-import { nodeCryptography } from '../../../lib/signed/node-crypto.js'
-import { Signed } from '../../../lib/signed/signed.js'
+import { nodeCryptography } from '../../../addons/signed/node-crypto.js'
+import { Signed } from '../../../addons/signed/signed.js'
 import { net, person } from '../../signed/hosts.js'
 import { machines, type Machine, type Script } from './script.js'
 

@@ -4,7 +4,7 @@
  * A script is plain data, and any step may be left out. So a failing script can be shrunk, and a
  * story is a script that is written by hand.
  */
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { hour, minute, second } from '../../rooms/world.js'
 import type { Notice } from '../../rooms/world/wire.js'
 

@@ -2,8 +2,8 @@
  * Tests the adapter with other versions of Socket.IO, and beside the adapter of the last release.
  */
 import test from 'tape'
-import type * as Entry from '../../../lib/entries/socket.io.js'
-import type * as Nodes from '../../../lib/entries/node.js'
+import type * as Entry from '../../../addons/entries/socket.io.js'
+import type * as Nodes from '../../../addons/entries/node.js'
 import { setTimeout as wait } from 'node:timers/promises'
 import { lack } from '../../support/lack.js'
 import { loopback, nodeOf, until } from '../../support/nodes.js'

@@ -11,7 +11,7 @@ import { once } from 'node:events'
 import { build } from 'esbuild'
 import type { Page } from 'playwright-core'
 import test from 'tape'
-import { createNode, type GossipNode } from '../../../lib/entries/node.js'
+import { createNode, type GossipNode } from '../../../addons/entries/node.js'
 import { Authority, skip as unsigned } from '../../support/certificates.js'
 import { profilesOf } from '../../support/browser.js'
 import { args, holds, host, inPage, inTime, skip as unseen } from '../../support/chromium.js'
@@ -34,8 +34,8 @@ async function installed(): Promise<
   {
     scripts: Record<string, string>
     plain: string
-    entry: typeof import('../../../lib/entries/node.js')
-    kinds: typeof import('../../../lib/entries/kinds.js')
+    entry: typeof import('../../../addons/entries/node.js')
+    kinds: typeof import('../../../addons/entries/kinds.js')
   }
 > {
   const docs = ['guide/browsers', 'reference/bundle-size', 'recipes/shared-worker', 'reference/clocks'].map((page) =>
@@ -125,11 +125,11 @@ async function installed(): Promise<
     client.replace("/gossip'", "./gossip'")
   ]]) as Record<string, string>
   const entry = await import(
-    pathToFileURL(join(home, 'dist/esm/lib/entries/node.js')).href
-  ) as typeof import('../../../lib/entries/node.js')
+    pathToFileURL(join(home, 'dist/esm/addons/entries/node.js')).href
+  ) as typeof import('../../../addons/entries/node.js')
   const kinds = await import(
-    pathToFileURL(join(home, 'dist/esm/lib/entries/kinds.js')).href
-  ) as typeof import('../../../lib/entries/kinds.js')
+    pathToFileURL(join(home, 'dist/esm/addons/entries/kinds.js')).href
+  ) as typeof import('../../../addons/entries/kinds.js')
   return { scripts, plain, entry, kinds }
 }
 

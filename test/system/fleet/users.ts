@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { MemoryLevel } from 'memory-level'
 import type { Test } from 'tape'
-import { createRooms, journalsInLevel, type RoomsConnection } from '../../../lib/entries/rooms.js'
+import { createRooms, journalsInLevel, type RoomsConnection } from '../../../addons/entries/rooms.js'
 import { deadlineMs } from '../../support/deadline.js'
 
 export type Counts = Record<string, number>

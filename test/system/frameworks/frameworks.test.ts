@@ -6,7 +6,7 @@ import { copyFileSync, existsSync, mkdirSync, readFileSync, realpathSync, writeF
 import { dirname, join } from 'node:path'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
-import { createSecret, openGroup } from '../../../lib/entries/private.js'
+import { createSecret, openGroup } from '../../../addons/entries/private.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, host, inPage, pageOf, root, skip as noChromium } from '../../support/chromium.js'
 import { lack } from '../../support/lack.js'

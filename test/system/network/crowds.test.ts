@@ -5,9 +5,9 @@
  */
 import test from 'tape'
 import { createBus, createGossip, createStore, isGossipError, link, type Bus, type Store } from '../../../index.js'
-import { Chance } from '../../../lib/sim/chance.js'
-import { Shelf } from '../../../lib/sim/journal.js'
-import { budget } from '../../../lib/entries/kinds.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
+import { budget } from '../../../addons/entries/kinds.js'
 import { Clock } from '../../support/clock.js'
 import { faultsIn, seedsOf, toldOf } from '../../sim/seeds.js'
 

@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import { createStore } from '../../../index.js'
-import { createServer } from '../../../lib/entries/tcp.js'
+import { createServer } from '../../../addons/entries/tcp.js'
 import { join, keep } from './link.js'
 import { type Order, type Report, type Start, type State, type Told } from './orders.js'
 import { changesMax, holdingOf, make, planOf } from './work.js'

@@ -8,7 +8,7 @@ import { connect } from 'node:net'
 import { setTimeout as ms } from 'node:timers/promises'
 import { isDeepStrictEqual } from 'node:util'
 import { getHeapCodeStatistics } from 'node:v8'
-import { memory, createNode, type GossipNode } from '../../../lib/entries/node.js'
+import { memory, createNode, type GossipNode } from '../../../addons/entries/node.js'
 import { heapAfterGc } from '../../support/gc.js'
 
 const [scheme = 'memory', times = '1000'] = process.argv.slice(2)

@@ -5,7 +5,7 @@
  * often.
  */
 import { type Store } from '../../../index.js'
-import { connect, type Connection } from '../../../lib/entries/tcp.js'
+import { connect, type Connection } from '../../../addons/entries/tcp.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 
 const patienceMs = 1_500

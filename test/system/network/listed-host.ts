@@ -2,7 +2,7 @@
  * Runs a member of a mesh in its own process, and sends what it knows after each change.
  */
 import { connect, createServer } from 'node:net'
-import { createNode, type NodeOptions } from '../../../lib/entries/node.js'
+import { createNode, type NodeOptions } from '../../../addons/entries/node.js'
 
 /** With `hasSidecar`, a proxy takes connections at port 5000, and passes them on over the loopback. */
 export type Start = NodeOptions & { hasSidecar?: boolean }

@@ -3,7 +3,7 @@
  *
  * network.ts starts it as `member.ts <NodeOptions as JSON>`.
  */
-import { createNode, type NodeOptions } from '../../../lib/entries/node.js'
+import { createNode, type NodeOptions } from '../../../addons/entries/node.js'
 
 export type MemberOrder = { add?: number; remove?: string[] }
 

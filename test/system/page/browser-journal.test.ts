@@ -4,7 +4,7 @@
  */
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
-import { createStore, openJournal } from '../../../lib/entries/browser.js'
+import { createStore, openJournal } from '../../../addons/entries/browser.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, host, inPage, pageOf, pageOfCode, served, skip, type Pages } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'

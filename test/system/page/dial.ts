@@ -1,7 +1,7 @@
 /**
  * What the page of test/system/page/browser.test.ts runs: a node that dials an address, and why that fails.
  */
-import { bounds, createNode } from '../../../lib/entries/browser.js'
+import { bounds, createNode } from '../../../addons/entries/browser.js'
 
 /** Why the first dial of an address failed. */
 function failure(address: string, dialMs = 10_000): Promise<string> {

@@ -1,8 +1,8 @@
 /**
  * Logs in at a club's pub without a browser.
  */
-import { Login, type LoginOptions } from '../../../lib/entries/club-server.js'
-import type { SsbKeys } from '../../../lib/entries/signed.js'
+import { Login, type LoginOptions } from '../../../addons/entries/club-server.js'
+import type { SsbKeys } from '../../../addons/entries/signed.js'
 
 /** Returns the login of a person who has this link. `more` replaces its settings. */
 export function memberIn(link: string, keys: SsbKeys, more: Partial<LoginOptions> = {}): Login {

@@ -3,7 +3,7 @@
  */
 import type { Page } from 'playwright-core'
 import test from 'tape'
-import { createPub } from '../../../lib/entries/pub.js'
+import { createPub } from '../../../addons/entries/pub.js'
 import { ignore } from '../../../lib/base/pull.js'
 import { eventually } from '../../support/deadline.js'
 import { scratchFolder } from '../../support/scratch.js'

@@ -1,10 +1,10 @@
 /**
  * The page of groups-tabs.test.ts. Each item is a counter, so a doubled write shows.
  */
-import type { Groups } from '../../../lib/entries/groups.js'
-import { PageDevice } from '../../../lib/groups/page/device.js'
-import { createGroups } from '../../../lib/groups/page/index.js'
-import { takeRooms } from '../../../lib/rooms/page/start-takeover.js'
+import type { Groups } from '../../../addons/entries/groups.js'
+import { PageDevice } from '../../../addons/groups/page/device.js'
+import { createGroups } from '../../../addons/groups/page/index.js'
+import { takeRooms } from '../../../addons/rooms/page/start-takeover.js'
 
 const errors: string[] = []
 let groups: Groups

@@ -6,8 +6,8 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Test } from 'tape'
 import { WebSocketServer } from 'ws'
-import { replicate } from '../../../lib/entries/stream.js'
-import { createPub } from '../../../lib/entries/pub.js'
+import { replicate } from '../../../addons/entries/stream.js'
+import { createPub } from '../../../addons/entries/pub.js'
 import { scratchFolder } from '../../support/scratch.js'
 
 export type Site = { url: string; isOnline: boolean }

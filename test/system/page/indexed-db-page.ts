@@ -1,7 +1,7 @@
 /**
  * The page of browser-journal.test.ts. It runs a store with a journal in IndexedDB.
  */
-import { createStore, openJournal } from '../../../lib/entries/browser.js'
+import { createStore, openJournal } from '../../../addons/entries/browser.js'
 
 async function open(): Promise<void> {
   const journal = await openJournal('clicks')

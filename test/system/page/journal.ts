@@ -3,7 +3,7 @@
  */
 import { BrowserLevel } from 'browser-level'
 import { createStore, type Store } from '../../../index.js'
-import { journalFaults, openLevel, type Durable } from '../../../lib/entries/level.js'
+import { journalFaults, openLevel, type Durable } from '../../../addons/entries/level.js'
 
 // Only this file uses Web Locks, so the type is declared here.
 declare const navigator: { locks: { request(name: string, run: () => Promise<void>): Promise<void> } }

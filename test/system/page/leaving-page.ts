@@ -2,11 +2,11 @@
  * The page of leaving.test.ts. It opens a store in one of three ways, and controls when the journal
  * hears that a transaction has ended.
  */
-import { createGroups } from '../../../lib/groups/page/index.js'
+import { createGroups } from '../../../addons/groups/page/index.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import { register } from '../../../lib/entries/kinds.js'
-import { keepNode } from '../../../lib/entries/browser.js'
-import { createRooms, takeover } from '../../../lib/rooms/page/index.js'
+import { register } from '../../../addons/entries/kinds.js'
+import { keepNode } from '../../../addons/entries/browser.js'
+import { createRooms, takeover } from '../../../addons/rooms/page/index.js'
 
 type Transaction = EventTarget & { mode: string; db: { name: string }; oncomplete(): void }
 

@@ -3,12 +3,12 @@
  */
 import test from 'tape'
 import { createStore } from '../../../index.js'
-import { replicate } from '../../../lib/entries/stream.js'
+import { replicate } from '../../../addons/entries/stream.js'
 import { profileOf } from '../../support/browser.js'
 import { bundle, holds, host, inPage, pageOf, root, served, skip } from '../../support/chromium.js'
 import { blockOf } from '../webkit/site.js'
 
-const contents = `import { keepNode } from './lib/entries/browser.js'
+const contents = `import { keepNode } from './addons/entries/browser.js'
   const tab = keepNode('calls', () => ({}))
   const confirm = () => (globalThis.wasAsked = true, false)
   ${blockOf('docs/guide/offline.md', 'function logOut')}

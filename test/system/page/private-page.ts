@@ -1,10 +1,10 @@
 /**
  * The page of private.test.ts: a member of a group, with WebCrypto.
  */
-import { replicate } from '../../../lib/entries/stream.js'
-import { access, createStore, values } from '../../../lib/entries/browser.js'
-import { createSecret, openGroup } from '../../../lib/entries/private.js'
-import { webCipher } from '../../../lib/private/web-cipher.js'
+import { replicate } from '../../../addons/entries/stream.js'
+import { access, createStore, values } from '../../../addons/entries/browser.js'
+import { createSecret, openGroup } from '../../../addons/entries/private.js'
+import { webCipher } from '../../../addons/private/web-cipher.js'
 import { wronglyOpened } from '../../private/many-boxes.js'
 import { recomputed } from '../../private/vectors.js'
 

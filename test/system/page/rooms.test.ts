@@ -3,8 +3,8 @@
  * another process.
  */
 import test from 'tape'
-import { createSecret, openGroup } from '../../../lib/entries/private.js'
-import { createKeys } from '../../../lib/entries/signed.js'
+import { createSecret, openGroup } from '../../../addons/entries/private.js'
+import { createKeys } from '../../../addons/entries/signed.js'
 import { holds, inPage, writesEnd } from '../../support/chromium.js'
 import { fetched, reload, shows, Site, skip } from './rooms-site.js'
 

@@ -2,7 +2,7 @@
  * Tests the program's page on narrow and wide screens, with a keyboard and for screen readers.
  */
 import test from 'tape'
-import { createNode } from '../../../lib/entries/node.js'
+import { createNode } from '../../../addons/entries/node.js'
 import { holds, skip } from '../../support/chromium.js'
 import { hostWithLackingPeers, markup } from '../../program/lacking-peers.js'
 import { post, served } from '../../support/requests.js'

@@ -3,8 +3,8 @@
  */
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
-import { createNode, type GossipNode } from '../../../lib/entries/node.js'
-import { createKeys, signed } from '../../../lib/entries/signed.js'
+import { createNode, type GossipNode } from '../../../addons/entries/node.js'
+import { createKeys, signed } from '../../../addons/entries/signed.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, inPage, skip } from '../../support/chromium.js'
 import { eventually } from '../../support/deadline.js'

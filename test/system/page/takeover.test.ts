@@ -3,7 +3,7 @@
  */
 import type { Page } from 'puppeteer-core'
 import test from 'tape'
-import { createSecret, openGroup } from '../../../lib/entries/private.js'
+import { createSecret, openGroup } from '../../../addons/entries/private.js'
 import { skipBrowser } from '../../support/chromium.js'
 import { Site, skip as skipSite } from './rooms-site.js'
 import { browserOf, freeze, holds, skipFirefox, tabAt, wake } from './tabs.js'

@@ -4,7 +4,7 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
-import { copyFromPostgres, copyToPostgres, roomsInPostgres, type PostgresStorage } from '../../../lib/entries/postgres.js'
+import { copyFromPostgres, copyToPostgres, roomsInPostgres, type PostgresStorage } from '../../../addons/entries/postgres.js'
 import { rejection } from '../../rooms/hand.js'
 import { lack } from '../../support/lack.js'
 import { openRelease, type Project } from '../../support/released.js'

@@ -3,8 +3,8 @@
  * rooms. `SEED` chooses the steps, and the machine their timing. `ROUNDS` plays more histories.
  */
 import test, { type Test } from 'tape'
-import { createKeys } from '../../../lib/entries/signed.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import { createKeys } from '../../../addons/entries/signed.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { from } from '../../sim/seeds.js'
 import { until } from '../../support/deadline.js'
 import { freePort } from '../../support/loopback.js'

@@ -3,8 +3,8 @@
  */
 import pg from 'pg'
 import test from 'tape'
-import { createRooms } from '../../../lib/entries/rooms.js'
-import { PostgresStorage } from '../../../lib/postgres/storage.js'
+import { createRooms } from '../../../addons/entries/rooms.js'
+import { PostgresStorage } from '../../../addons/postgres/storage.js'
 import { expiryHistory } from '../../promises/expiry/history.js'
 import { roomsOptionsOf, runningOfRooms, startRooms, type Sort } from '../../promises/expiry/hosts.js'
 import { seedsOf, toldOf } from '../../sim/seeds.js'

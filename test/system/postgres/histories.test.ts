@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict'
 import test from 'tape'
 import { createStore, type GossipError, type Store } from '../../../index.js'
-import { Chance } from '../../../lib/sim/chance.js'
+import { Chance } from '../../../addons/sim/chance.js'
 import { minute } from '../../promises/world/time.js'
 import { knownSeeds, seedsOf } from '../../sim/seeds.js'
 import { skip } from './cluster.js'

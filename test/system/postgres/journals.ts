@@ -2,7 +2,7 @@
  * Keeps the journals of a user's rooms in maps, which a test can copy.
  */
 import type { Entry, Journal } from '../../../lib/protocol/persistence/journal.js'
-import type { RoomJournals } from '../../../lib/entries/rooms.js'
+import type { RoomJournals } from '../../../addons/entries/rooms.js'
 
 export type Disk = Map<string, Map<string, string>>
 

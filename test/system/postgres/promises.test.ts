@@ -2,8 +2,8 @@
  * Holds rooms in PostgreSQL to a store's promises, with the two users at different servers.
  */
 import pg from 'pg'
-import { PostgresStorage } from '../../../lib/postgres/storage.js'
-import { createRooms } from '../../../lib/entries/rooms.js'
+import { PostgresStorage } from '../../../addons/postgres/storage.js'
+import { createRooms } from '../../../addons/entries/rooms.js'
 import { testPromises } from '../../promises/suite.js'
 import { sharedCluster, skip } from './cluster.js'
 

@@ -2,10 +2,10 @@
  * A pub with a plain, a signed and a private room, and users who read and write all three.
  */
 import type { Store } from '../../../index.js'
-import type { PostgresStorage } from '../../../lib/entries/postgres.js'
-import * as privateToday from '../../../lib/entries/private.js'
-import * as roomsToday from '../../../lib/entries/rooms.js'
-import * as signedToday from '../../../lib/entries/signed.js'
+import type { PostgresStorage } from '../../../addons/entries/postgres.js'
+import * as privateToday from '../../../addons/entries/private.js'
+import * as roomsToday from '../../../addons/entries/rooms.js'
+import * as signedToday from '../../../addons/entries/signed.js'
 import { person } from '../../signed/hosts.js'
 import { eventually } from '../../support/deadline.js'
 import type { Project } from '../../support/released.js'

@@ -11,9 +11,9 @@ import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
 import { buildSync } from 'esbuild'
 import test, { type Test } from 'tape'
-import type { Plugin } from '../../../lib/entries/secret-stack.js'
-import { createGroups, type Groups } from '../../../lib/entries/groups.js'
-import { records } from '../../../lib/entries/records.js'
+import type { Plugin } from '../../../addons/entries/secret-stack.js'
+import { createGroups, type Groups } from '../../../addons/entries/groups.js'
+import { records } from '../../../addons/entries/records.js'
 import { pageOf, root } from '../../docs/pages.js'
 import { lack } from '../../support/lack.js'
 import { scratchFolder } from '../../support/scratch.js'
@@ -43,7 +43,7 @@ function loadRecipe(): Recipe {
   const outfile = join(folder, 'recipe.cjs')
   buildSync({
     stdin: { contents: names.map((name) => `export * from './${name}'`).join('\n'), resolveDir: folder },
-    alias: { 'pull-gossip/records': join(root, 'lib/entries/records.ts') },
+    alias: { 'pull-gossip/records': join(root, 'addons/entries/records.ts') },
     nodePaths: [modules],
     platform: 'node',
     bundle: true,

@@ -16,7 +16,7 @@ const skip = lack(isInstalled ? null : 'MobX and Solid are not installed: npm ci
 function run(program: string, cwd = here): string[] {
   const code = `
     import * as gossip from '../../../index.ts'
-    import { presence, records } from '../../../lib/entries/records.ts'
+    import { presence, records } from '../../../addons/entries/records.ts'
     const store = gossip.createStore({ host: 'ann' })
     const list = records(store, 'todo/')
     ${program}

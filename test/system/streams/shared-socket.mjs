@@ -12,7 +12,7 @@ import SecretStream from '@hyperswarm/secret-stream'
 import Corestore from 'corestore'
 import Protomux from 'protomux'
 import { createStore } from '../../../index.ts'
-import { replicate } from '../../../lib/entries/stream.ts'
+import { replicate } from '../../../addons/entries/stream.ts'
 
 const folder = mkdtempSync(join(tmpdir(), 'pull-gossip-corestore-'))
 const corestores = ['a', 'b'].map((name) => new Corestore(join(folder, name)))

@@ -1,4 +1,4 @@
-import type { AnyStream } from '../../../lib/entries/stream.js'
+import type { AnyStream } from '../../../addons/entries/stream.js'
 
 /** Opens both ends of a connection, and passes each to `use`. Resolves with a function that closes the network. */
 type Join = (use: (side: 0 | 1, carrier: AnyStream) => void) => Promise<() => Promise<void>>

@@ -4,7 +4,7 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
-import { createPub } from '../../../lib/entries/pub.js'
+import { createPub } from '../../../addons/entries/pub.js'
 import { host, root } from '../../support/chromium.js'
 import { eventually, until } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'

@@ -3,7 +3,7 @@
  */
 import type { Test } from 'tape'
 import type { WebSocket } from 'ws'
-import { createNode, type GossipNode } from '../../../lib/entries/node.js'
+import { createNode, type GossipNode } from '../../../addons/entries/node.js'
 import { pageOf } from '../../docs/pages.js'
 import { bundle, host, served } from '../../support/chromium.js'
 import { scratchFolder } from '../../support/scratch.js'

@@ -2,11 +2,11 @@
  * Runs one server of the crash histories. Its argument is the JSON of `ServerSettings`.
  */
 import { WebSocketServer } from 'ws'
-import { replicate } from '../../../../lib/entries/stream.js'
-import { PostgresStorage, type Settings } from '../../../../lib/postgres/storage.js'
-import { pubOptions } from '../../../../lib/entries/private.js'
-import { createRooms, type RoomOptions } from '../../../../lib/entries/rooms.js'
-import { signed } from '../../../../lib/entries/signed.js'
+import { replicate } from '../../../../addons/entries/stream.js'
+import { PostgresStorage, type Settings } from '../../../../addons/postgres/storage.js'
+import { pubOptions } from '../../../../addons/entries/private.js'
+import { createRooms, type RoomOptions } from '../../../../addons/entries/rooms.js'
+import { signed } from '../../../../addons/entries/signed.js'
 
 export type ServerSettings = {
   url: string

@@ -2,11 +2,11 @@
  * Plays the users of a crash history over real WebSockets. Each dial reaches a random server.
  */
 import { WebSocket } from 'ws'
-import { createClient } from '../../../../lib/entries/client.js'
-import { createSecret, openGroup } from '../../../../lib/entries/private.js'
-import { createRooms, type RoomOptions, type Rooms, type RoomsConnection } from '../../../../lib/entries/rooms.js'
-import { createKeys, signed } from '../../../../lib/entries/signed.js'
-import type { Chance } from '../../../../lib/sim/chance.js'
+import { createClient } from '../../../../addons/entries/client.js'
+import { createSecret, openGroup } from '../../../../addons/entries/private.js'
+import { createRooms, type RoomOptions, type Rooms, type RoomsConnection } from '../../../../addons/entries/rooms.js'
+import { createKeys, signed } from '../../../../addons/entries/signed.js'
+import type { Chance } from '../../../../addons/sim/chance.js'
 import { deadlineMs, until } from '../../../support/deadline.js'
 import { inRoom } from '../fleet.js'
 import { journalsInMaps } from '../journals.js'

@@ -2,9 +2,9 @@
  * Stories of servers whose options differ.
  */
 import assert from 'node:assert/strict'
-import { distinct } from '../../../../lib/entries/kinds.js'
-import type { RoomOptions } from '../../../../lib/entries/rooms.js'
-import { followGraph, signed } from '../../../../lib/entries/signed.js'
+import { distinct } from '../../../../addons/entries/kinds.js'
+import type { RoomOptions } from '../../../../addons/entries/rooms.js'
+import { followGraph, signed } from '../../../../addons/entries/signed.js'
 import { hour } from '../../../promises/world/time.js'
 import { person } from '../../../signed/hosts.js'
 import { add, elements, inRoom, type Fleet, type Story } from '../fleet.js'

@@ -1,0 +1,85 @@
+/**
+ * Implements the handles of `client.list` and `client.query`.
+ *
+ * Both ask the server for one row more than they show. That row tells them whether more follows.
+ */
+import { compareIn, cursorOf, type Page, type Position, type Selection } from '../../../lib/base/query.js'
+import { listOrder, type Kind, type Row, type Topic } from '../../../lib/protocol/wire/client-messages.js'
+import type { WaitOptions } from './client.js'
+import { Value, type Reading, type ValueContext } from './value-handles.js'
+
+/** A client's handle on the last names with a prefix. */
+export class List<T, Name extends string = string> extends Value<[name: Name, value: T][]> {
+  /** @internal */
+  constructor(kind: Kind, prefix: string, private readonly last: number, context: ValueContext) {
+    super(prefix, [kind, prefix, last + 1, listOrder], context, [], (rows) => rows.slice(-last).map((row) => [row[0], row[2]]))
+  }
+
+  /** Whether earlier names are left out. */
+  get more(): boolean {
+    void this.value
+    return this.rows.size > this.last || this.merged.length > this.last
+  }
+
+  /** Returns the value, whether the server keeps it current, and `more`. */
+  override read(): Reading<[name: Name, value: T][]> & { more: boolean } {
+    return { ...super.read(), more: this.more }
+  }
+
+  /** @internal */
+  protected override get text(): string {
+    return `${this.more}${super.text}`
+  }
+}
+
+/** Waits like `client.ready`, until `isDone` returns true. */
+type Wait = (options: WaitOptions, isDone: () => boolean) => Promise<void>
+
+/** A client's handle on the page of a query. */
+export class LiveQuery<T, Name extends string = string> extends Value<Page<T, Name>> {
+  /** The calls of `ready` that are pending. They report a refusal, so the client need not. */
+  private waits = 0
+
+  /** @internal */
+  constructor(topic: Topic, selection: Selection, context: ValueContext, private readonly wait: Wait) {
+    super(topic[1], topic, context, { rows: [], next: null }, (merged) => pageFrom(merged, this.rows, selection))
+  }
+
+  /**
+   * Resolves with the page once the server has sent it. It subscribes until then.
+   *
+   * Rejects like `client.ready`, and with `ERR_FULL` if the server has no space for another query
+   * by value.
+   */
+  async ready(options: WaitOptions = {}): Promise<Page<T, Name>> {
+    const stop = this.subscribe(() => {})
+    this.waits += 1
+    try {
+      await this.wait(options, () => this.isCurrent || this.refusal !== null)
+      if (this.refusal !== null) throw this.refusal
+      return this.value
+    } finally {
+      this.waits -= 1
+      stop()
+    }
+  }
+
+  /** @internal */
+  override get isAwaited(): boolean {
+    return this.waits > 0
+  }
+}
+
+/** Makes the page of the rows with the unanswered writes (`merged`). `known` has the server's rows. */
+function pageFrom(merged: readonly Row[], known: ReadonlyMap<string, Row>, selection: Selection): Page {
+  const { kind, limit, after, isByValue } = selection
+  const isCut = known.size > limit
+  // If the server has left out counters, the place of an unanswered count among them is unknown.
+  const hasPlace = (name: string): boolean => !isByValue || known.has(name) || (!isCut && after === null)
+  const all = merged.map(([name, , value]) => ({ kind, name, value }) as Position)
+    .filter((row) => hasPlace(row.name) && (after === null || compareIn(selection, row, after) > 0))
+    .sort((a, b) => compareIn(selection, a, b))
+  const rows = all.slice(0, limit)
+  const last = isCut || all.length > limit ? rows.at(-1) : undefined
+  return { rows, next: last === undefined ? null : cursorOf(last, isByValue) }
+}

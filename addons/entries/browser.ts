@@ -1,0 +1,28 @@
+/**
+ * Public API of `pull-gossip/browser`: stores and nodes for browsers. A bundle contains only the
+ * exports that it uses.
+ */
+export { createFullNode, createNode, createStore, createTab, type FullNodeOptions } from '../node/browser/create.js'
+export { access, audits, bounds, journals, values } from '../../lib/host/core/parts.js'
+export type { Parts } from '../../lib/host/core/parts.js'
+export { query } from '../../lib/host/store/query/live-query.js'
+export { deleteAll, type DeleteAllOptions } from '../../lib/host/store/deletion.js'
+export { keepNode, type KeptNode } from '../node/browser/kept/keep-node.js'
+export type { KeptNodeOptions } from '../node/browser/kept/load.js'
+export type { NodeStatus } from '../node/browser/kept/status.js'
+export type { PublishedHandle } from '../../lib/base/published.js'
+export { openJournal } from '../journal/level/indexed-db.js'
+export type { PageJournal } from '../journal/level/indexed-db.js'
+export type { Listener, OwnTransport, Refuse, Transport } from '../../lib/transport/transport.js'
+export type { Channel, ChannelEvents, SendResult } from '../node/packets/channel.js'
+export type { NodeEvents } from '../node/events.js'
+export type { GossipNode } from '../node/node.js'
+export type { NodePeer } from '../node/links/peers.js'
+export type { SmallNode, SmallNodeEvents } from '../node/browser/small-node.js'
+export { joinTab, type Port } from '../node/browser/shared-worker-link.js'
+export type { Carrier, Connection } from '../../lib/transport/connection.js'
+export type { Mismatch, RefusalReason } from '../node/links/link-refusals.js'
+export type { InboundLimit } from '../../lib/protocol/dial/inbound-limits.js'
+export type { Journal } from '../../lib/protocol/persistence/journal.js'
+export type { BasicStore } from '../../lib/host/store/basic-store.js'
+export type { BrowserNodeOptions, BrowserStoreOptions, PageOptions } from '../node/browser/page-node.js'

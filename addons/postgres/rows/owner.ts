@@ -1,0 +1,23 @@
+/**
+ * Names the host and mode under which rows are written, and compares the modes of two servers.
+ */
+import { lifeOf, readLife } from '../../../lib/protocol/persistence/entries.js'
+import { hostIn } from '../../../lib/protocol/persistence/raw-entries.js'
+import type { Replica } from '../../../lib/protocol/replica/replica.js'
+import { ownerOf as identityOf } from '../../../lib/protocol/signed/identity.js'
+import { callsMark, graphMark } from '../../../lib/protocol/signed/seal-journal.js'
+
+/** Returns what a journal has as its owner: the host, then `~` and a mode, such as `signed in NET`. */
+export function ownerOf(replica: Replica): string {
+  return withoutCalls(readLife(lifeOf(replica)).owner as string)
+}
+
+/** Servers agree in their mode whether or not they have calls of `follow` and `block`. */
+export function withoutCalls(owner: string): string {
+  return owner.replace(callsMark, '')
+}
+
+/** Returns the part of an owner in which all servers must agree: all but the host's or device's name, and whom it follows. */
+export function modeIn(owner: string): string {
+  return (identityOf(owner) ?? '') + owner.slice(hostIn(owner).length).replace(graphMark, '')
+}

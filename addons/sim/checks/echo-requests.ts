@@ -1,0 +1,91 @@
+/**
+ * Tracks the requests that allow a host to send a change back to the peer that it came from.
+ *
+ * A request is an `ask` or an audit message. Each request allows each matching change once.
+ */
+import { latest, momentOf } from '../../../lib/protocol/log/expire-time.js'
+import type { Expire } from '../../../lib/protocol/log/expire-time.js'
+import { positionsOf } from '../../../lib/protocol/audit/hash-tree.js'
+import type { Ask, Audit } from '../../../lib/protocol/wire/message.js'
+import type { WireChange } from './message-reader.js'
+
+/** If an audit reports this many differences without naming them, the host sends all changes. */
+const hugeMin = 32
+
+/** Whether a request covers a change. */
+type Matcher = (change: WireChange) => boolean
+
+export class EchoRequests {
+  private readonly requests: { matches: Matcher; used: Set<string> }[] = []
+
+  /** Records an `ask` of the peer: for changes above a version vector, and for whole names. */
+  noteAsk({ w, d = {}, n = [] }: Ask, authorOf: (key: string) => string): void {
+    const asked = new Map(Object.entries(w).map(([key, have]) => [authorOf(key), { have, ranges: d[key] ?? [] }]))
+    const names = new Set(n.map(([kind, name]) => JSON.stringify([kind, name])))
+    this.add(({ author, seq, kind, name }) => {
+      const from = asked.get(author)
+      if (from !== undefined && seq > from.have && !from.ranges.some(([first, last]) => seq >= first && seq <= last)) return true
+      return names.has(JSON.stringify([kind, name]))
+    })
+  }
+
+  /**
+   * Records an audit message of the peer. `brought` has the changes that came from the peer so far.
+   */
+  noteAuditReceived(audit: Audit, spanMs: number, brought: ReadonlyMap<string, unknown>): void {
+    const { p = [], q = [], x } = audit
+    for (const [address] of p) this.add((change) => isBelow(address, change, spanMs))
+    for (const [address, positions] of q) {
+      const digits = 5 - digitsIn(address).length
+      const positionAt = (i: number): string => digitsIn(address) + positions.slice(i * digits, (i + 1) * digits)
+      const wanted = new Set(Array.from({ length: positions.length / digits }, (_, i) => positionAt(i)))
+      this.add((change) => positionsOf(change.kind, change.name, change.part).some((position) => wanted.has(position)))
+    }
+    if (x === 'all') this.allowAll(brought)
+    if (x === 'ends') this.add(({ expire }) => momentOf(latestExpiryOf(expire)) !== Infinity)
+  }
+
+  /** Records an audit message to the peer. If half of the tree differs, all changes are sent. */
+  noteAuditSent({ d = 0, n, p, q, x }: Audit, brought: ReadonlyMap<string, unknown>): void {
+    if (d >= hugeMin && n === undefined && p === undefined && q === undefined && x === undefined) this.allowAll(brought)
+  }
+
+  /** Whether a request allows this change to go back. If so, uses up that permission. */
+  consume(change: WireChange): boolean {
+    const key = `${change.author} ${change.seq}`
+    const request = this.requests.find(({ matches, used }) => !used.has(key) && matches(change))
+    request?.used.add(key)
+    return request !== undefined
+  }
+
+  private allowAll(brought: ReadonlyMap<string, unknown>): void {
+    const keys = new Set(brought.keys())
+    this.add(({ author, seq }) => keys.has(`${author} ${seq}`))
+  }
+
+  private add(matches: Matcher): void {
+    this.requests.push({ matches, used: new Set() })
+  }
+}
+
+/** Returns the latest expiry of its name that a change carries on the wire. */
+export function latestExpiryOf(expire: WireChange['expire']): Expire {
+  return Array.isArray(expire) ? latest(expire[0], expire[1]) : expire
+}
+
+/**
+ * Whether a change is below an address of the hash tree.
+ *
+ * The address of an expiring name starts with the time span of its expiry.
+ */
+function isBelow(address: string, change: WireChange, spanMs: number): boolean {
+  const end = momentOf(latestExpiryOf(change.expire))
+  const span = address.includes('.') ? Number(address.slice(0, address.indexOf('.'))) : null
+  if (span !== (end === Infinity ? null : Math.floor(end / spanMs))) return false
+  return positionsOf(change.kind, change.name, change.part).some((position) => position.startsWith(digitsIn(address)))
+}
+
+/** Returns the digits of an address, without the time span. */
+function digitsIn(address: string): string {
+  return address.slice(address.indexOf('.') + 1)
+}

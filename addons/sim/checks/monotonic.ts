@@ -1,0 +1,48 @@
+/**
+ * Checks that the cells of a running store are monotonic.
+ *
+ * A cell's sequence number must rise. An author's totals of increments and decrements must not
+ * shrink.
+ *
+ * A name that was dropped and created again counts as another name. Its counters start at zero.
+ * They can also return in full, if a disconnected host had extended the name.
+ */
+import type { Json } from '../../../lib/base/json.js'
+import type { ChangeView } from '../../../lib/host/core/change-view.js'
+import type { SimHost } from '../host.js'
+import type { Network } from '../network.js'
+import { shortened, replicaOf, keyOf, none } from './check.js'
+import type { Check, Sparing } from './check.js'
+
+/** The last state of a cell. `id` identifies its name. */
+type Seen = { id: number | null; seq: number; shares: bigint[] }
+
+/** Creates the check, which watches the network from now on. */
+export function rising(network: Network, spares: Sparing = none): Check {
+  const lives = new WeakMap<object, Map<string, Seen>>()
+  const faults: string[] = []
+  const take = (host: SimHost, change: ChangeView): void => {
+    if (spares(change)) return
+    const cells = lives.get(host.store) ?? new Map<string, Seen>()
+    lives.set(host.store, cells)
+    const key = keyOf(change)
+    const before = cells.get(key)
+    const now = seen(host, change)
+    cells.set(key, now)
+    if (before === undefined) return
+    const again = now.seq === before.seq && now.id !== before.id
+    if (now.seq <= before.seq && !again) faults.push(`${host.name} held seq ${before.seq} at ${key}, then seq ${now.seq}`)
+    if (now.id !== before.id) return
+    if (now.shares.some((share, i) => share < (before.shares[i] as bigint))) {
+      faults.push(`${host.name} held ${before.shares.join()} at ${key}, then ${now.shares.join()}`)
+    }
+  }
+  network.watch({ change: take })
+  return { faults: () => shortened(faults) }
+}
+
+function seen({ store }: SimHost, { kind, name, seq, body }: ChangeView): Seen {
+  const isCounter = kind === 'counter' || kind === 'counter:bigint'
+  const shares = isCounter ? (body as Json[]).map((share) => BigInt(share as string | number)) : []
+  return { id: replicaOf(store).log.names.find(kind, name)?.id ?? null, seq, shares }
+}
