@@ -21,7 +21,7 @@ const bases = [
   'addons/admission/operator',
   'lib/base/emitter',
   'lib/host/core/attached',
-  'lib/host/store/handles/expiring',
+  'addons/kinds/expiring/expiring',
   'addons/node/packets/messenger'
 ]
 

@@ -7,7 +7,7 @@ import { serverPrefix } from '../../lib/protocol/log/server-names.js'
 import { sha256 } from '../../lib/base/sha256.js'
 import { isText } from '../../lib/base/utf8.js'
 import type { BasicStore } from '../../lib/host/store/basic-store.js'
-import { expiringCounter, type ExpiringCounter } from '../../lib/host/store/handles/expiring.js'
+import { expiringCounter, type ExpiringCounter } from '../kinds/expiring/expiring.js'
 
 /** The hits of a key at all hosts, as known to this host, and the end of its window. */
 export type Hits = { totalHits: number; resetTime: Date }

@@ -5,7 +5,7 @@
  */
 import { misuse, reportable } from '../../lib/base/errors.js'
 import type { BasicStore } from '../../lib/host/store/basic-store.js'
-import type { ExpiringCounter as Counter } from '../../lib/host/store/handles/expiring.js'
+import type { ExpiringCounter as Counter } from '../kinds/expiring/expiring.js'
 import { checkedPrefix, claimScope, counterOf, hit, hitsOf, refund, windowMsOf, type Hits } from './rate-counter.js'
 
 /** The options of `rateLimitStore` and `fastifyRateLimitStore`. */

@@ -2,7 +2,7 @@
  * Defines what `rooms.connect` needs of its platform: Node.js (`create.ts`) or a page (`page/`).
  */
 import type { Time } from '../../lib/base/time.js'
-import type { Dial } from '../../lib/transport/redial.js'
+import type { Dial } from '../node/links/redial.js'
 import type { OwnTransport } from '../../lib/transport/transport.js'
 
 export type Dialler = {

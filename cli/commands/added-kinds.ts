@@ -3,7 +3,7 @@
  */
 import type { Command } from 'commander'
 import { isWhole } from '../../lib/base/limits.js'
-import { isSpan } from '../../lib/protocol/kinds/window.js'
+import { isSpan } from '../../addons/kinds/window/window-kind.js'
 import { reclaimsMax } from '../common/limits.js'
 import { exits, Failure } from '../common/exit-codes.js'
 import { endingFlag, flag, numberFlag } from '../common/flags.js'

@@ -185,7 +185,7 @@ test('reports every form of time, randomness and environment in the protocol', (
       'export function a(process: string) { return process }\nexport const b = () => process'
     ),
     'in a session': { 'lib/protocol/session.ts': 'export const a = setTimeout(() => 1, 1)' },
-    'in a dial': { 'lib/protocol/dial/link.ts': 'export const a = setTimeout(() => 1, 1)' }
+    'in a dial': { 'addons/dial/link.ts': 'export const a = setTimeout(() => 1, 1)' }
   })
   t.end()
 })

@@ -2,7 +2,7 @@
  * Plays random histories of expiring counters and registers, which must also find each planted bug.
  */
 import test from 'tape'
-import { entryOf } from '../../lib/protocol/kinds/expiring.js'
+import { entryOf } from '../../addons/kinds/expiring/expiring-kind.js'
 import { expiringHistory } from './expiring.js'
 import { find, type Mutation } from './mutations.js'
 import { replace } from './plant.js'

@@ -19,7 +19,7 @@ import {
 } from '../../../lib/base/errors.js'
 import { checkOptions, hasCalls, type Rule } from '../../../lib/base/option-rules.js'
 import { ignore } from '../../../lib/base/pull.js'
-import { Backoff } from '../../../lib/protocol/dial/backoff.js'
+import { Backoff } from '../../dial/backoff.js'
 import type { Identity } from '../../../lib/protocol/signed/identity.js'
 import { pipeFrames } from '../../../lib/protocol/wire/pipe.js'
 import type { RoomRule, RoomsStreamOptions } from '../../rooms/options.js'

@@ -14,7 +14,7 @@
 import { GossipError, isGossipError, shown } from '../../../lib/base/errors.js'
 import { ignore, type Abort, type Source } from '../../../lib/base/pull.js'
 import type { Core } from '../../../lib/host/core/core.js'
-import { Backoff } from '../../../lib/protocol/dial/backoff.js'
+import { Backoff } from '../../dial/backoff.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'
 import type { Frames, Rpc } from './peer-types.js'
 

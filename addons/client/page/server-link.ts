@@ -15,8 +15,8 @@ import {
   serverUnreadable,
   unansweredDial
 } from '../../../lib/base/connection-failures.js'
-import { DialPause } from '../../../lib/base/dial-pause.js'
-import { usualBackoff } from '../../../lib/base/extra-dials.js'
+import { DialPause } from '../../dial/dial-pause.js'
+import { usualBackoff } from '../../dial/extra-dials.js'
 import { fewFeature } from '../../../lib/base/few-connections.js'
 import { afterPatience } from '../../../lib/base/patience.js'
 import type { Time } from '../../../lib/base/time.js'

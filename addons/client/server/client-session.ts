@@ -15,7 +15,7 @@ import {
   type Request,
   type Topic
 } from '../../../lib/protocol/wire/client-messages.js'
-import type { Link } from '../../../lib/protocol/dial/link.js'
+import type { Link } from '../../dial/link.js'
 import { isGossipError } from '../../../lib/base/errors.js'
 import { overFixedLimit } from '../../../lib/base/connection-failures.js'
 import type { Visitor } from '../../../lib/host/store/query/ranking-cache.js'

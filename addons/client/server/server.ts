@@ -6,8 +6,8 @@
  * state of one connected client is a `ClientSession`.
  */
 import { commonFeatures, hasFeature, kinds, type Do, type Kind } from '../../../lib/protocol/wire/client-messages.js'
-import { InboundLimits, type InboundLimit } from '../../../lib/protocol/dial/inbound-limits.js'
-import { Link } from '../../../lib/protocol/dial/link.js'
+import { InboundLimits, type InboundLimit } from '../../dial/inbound-limits.js'
+import { Link } from '../../dial/link.js'
 import { isGossipError, misuse, reportable, type GossipError } from '../../../lib/base/errors.js'
 import { keylessClient, silentClient } from '../../../lib/base/connection-failures.js'
 import { countConnection, fewFeature, hasFewConnections } from '../../../lib/base/few-connections.js'

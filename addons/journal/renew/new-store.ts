@@ -5,7 +5,7 @@
  * host, which never write again, take what one author cannot hold: a sum that is too large for a
  * cell, and all that exceeds half of `authorBytesMax`.
  */
-import { budget } from '../../../lib/host/store/handles/budget.js'
+import { budget } from '../../kinds/budget/budget.js'
 import type { Kind } from '../../../lib/protocol/kinds/kind.js'
 import type { Author } from '../../../lib/protocol/log/author.js'
 import type { Change } from '../../../lib/protocol/log/change.js'

@@ -1,15 +1,15 @@
 /**
  * Computes, for a name of each kind, the fewest cells that give the same value.
  */
-import { BudgetKind, EscrowCell } from '../../../lib/protocol/kinds/budget.js'
+import { BudgetKind, EscrowCell } from '../../kinds/budget/budget-kind.js'
 import { CounterKind } from '../../../lib/protocol/kinds/counter.js'
-import { DistinctKind } from '../../../lib/protocol/kinds/distinct.js'
-import { entryOf, ExpiringKind, type ExpiringEntry } from '../../../lib/protocol/kinds/expiring.js'
+import { DistinctKind } from '../../kinds/distinct/distinct-kind.js'
+import { entryOf, ExpiringKind, type ExpiringEntry } from '../../kinds/expiring/expiring-kind.js'
 import type { Kind } from '../../../lib/protocol/kinds/kind.js'
 import { integer } from '../../../lib/protocol/kinds/numbers.js'
 import { highestStamp, RegisterKind, RegisterWrite } from '../../../lib/protocol/kinds/register.js'
 import { clearPart, partOf, SetKind } from '../../../lib/protocol/kinds/set.js'
-import { WindowKind, type Counts } from '../../../lib/protocol/kinds/window.js'
+import { WindowKind, type Counts } from '../../kinds/window/window-kind.js'
 import type { Name } from '../../../lib/protocol/log/names.js'
 
 /**

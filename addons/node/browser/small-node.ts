@@ -22,7 +22,7 @@ import { EventNameCheck } from '../../../lib/base/event-name-check.js'
 import { closedError, GossipError, type SessionError } from '../../../lib/base/errors.js'
 import { warnOfDial } from '../../../lib/base/failure-warnings.js'
 import type { BasicStore } from '../../../lib/host/store/basic-store.js'
-import type { Dial } from '../../../lib/transport/redial.js'
+import type { Dial } from '../links/redial.js'
 import { RedialledLink } from '../links/redialled-link.js'
 
 /** The events of a small node. In every listener, `this` is the node. */

@@ -4,8 +4,8 @@
  */
 import { isError } from '../../../lib/base/errors.js'
 import type { Time } from '../../../lib/base/time.js'
-import type { DialInput } from '../../../lib/protocol/dial/actions.js'
-import type { DialAttempt } from '../../../lib/protocol/dial/target.js'
+import type { DialInput } from '../../dial/actions.js'
+import type { DialAttempt } from '../../dial/target.js'
 import { unreached, type Connection } from '../../../lib/transport/connection.js'
 import type { Links } from './links.js'
 import { hangUp, peekHello } from './peek-hello.js'

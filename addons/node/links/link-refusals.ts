@@ -4,7 +4,7 @@
  *
  * A refused host retries forever, so `RepeatFilter` limits how often a reason is reported.
  */
-import type { InboundLimit } from '../../../lib/protocol/dial/inbound-limits.js'
+import type { InboundLimit } from '../../dial/inbound-limits.js'
 import { isGossipError, type GossipError, type GossipErrorCode } from '../../../lib/base/errors.js'
 import { byeError, byes } from '../../../lib/base/connection-failures.js'
 import { BoundedMap } from '../../../lib/base/bounded-map.js'

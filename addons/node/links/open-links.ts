@@ -2,7 +2,7 @@
  * Holds the open links of a node. Each joins a connection, the codec and a session.
  */
 import type { Core } from '../../../lib/host/core/core.js'
-import type { CloseReason, Link } from '../../../lib/protocol/dial/link.js'
+import type { CloseReason, Link } from '../../dial/link.js'
 import { GossipError } from '../../../lib/base/errors.js'
 import type { Access } from '../../../lib/protocol/sync/access.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'

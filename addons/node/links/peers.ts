@@ -6,7 +6,7 @@
 import { withoutToken } from '../../../lib/base/redact-address.js'
 import type { Core } from '../../../lib/host/core/core.js'
 import { absentViews, type PeerView } from '../../../lib/host/core/peer-view.js'
-import type { Link } from '../../../lib/protocol/dial/link.js'
+import type { Link } from '../../dial/link.js'
 import type { Links } from './links.js'
 
 /** A snapshot of a host that is connected or kept. */

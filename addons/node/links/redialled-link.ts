@@ -13,7 +13,7 @@ import type { CoreSubscriber } from '../../../lib/host/core/subscriber.js'
 import { useWatcher } from '../../../lib/host/core/use.js'
 import { needsLastDial } from '../../../lib/host/waits/graceful-close.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'
-import { Redial, type DialledLink, type RedialOwner } from '../../../lib/transport/redial.js'
+import { Redial, type DialledLink, type RedialOwner } from './redial.js'
 import { probe } from '../browser/link-probe.js'
 
 type SessionLink = DialledLink & { readonly session: Session }

@@ -6,7 +6,7 @@
  * confirms all packets that were sent before the ping.
  */
 import { forwardingChannel } from '../../../lib/protocol/wire/client-messages.js'
-import type { Link, LinkMessage } from '../../../lib/protocol/dial/link.js'
+import type { Link, LinkMessage } from '../../dial/link.js'
 import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
 import { noPacketRight } from '../../../lib/base/connection-failures.js'
 import { fewFeature } from '../../../lib/base/few-connections.js'

@@ -6,8 +6,8 @@
  */
 import { afterPatience } from '../../../lib/base/patience.js'
 import type { Core } from '../../../lib/host/core/core.js'
-import type { DialInput } from '../../../lib/protocol/dial/actions.js'
-import type { Link } from '../../../lib/protocol/dial/link.js'
+import type { DialInput } from '../../dial/actions.js'
+import type { Link } from '../../dial/link.js'
 import type { MemberStatus } from '../../../lib/host/members/member-list.js'
 import { NeighbourSelection, type MemberDial } from './neighbour-selection.js'
 import { alarmOf, type Alarm } from '../../../lib/base/time.js'

@@ -4,7 +4,7 @@
  */
 import type { Core } from '../../../lib/host/core/core.js'
 import type { Membership } from '../../../lib/host/members/membership.js'
-import type { DialInput } from '../../../lib/protocol/dial/actions.js'
+import type { DialInput } from '../../dial/actions.js'
 import type { Connection } from '../../../lib/transport/connection.js'
 import type { Links } from '../links/links.js'
 import type { Transports } from '../links/transports.js'

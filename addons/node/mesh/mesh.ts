@@ -3,7 +3,7 @@
  * trusted with the list, and starts the dials of the mesh.
  */
 import type { MemberNode } from '../../../lib/host/members/membership.js'
-import type { DialInput } from '../../../lib/protocol/dial/actions.js'
+import type { DialInput } from '../../dial/actions.js'
 import { misuse } from '../../../lib/base/errors.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'
 import { urisMax } from '../../../lib/base/limits.js'

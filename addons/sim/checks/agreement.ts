@@ -6,8 +6,8 @@
  */
 import { bigint } from '../../../lib/protocol/kinds/bigint.js'
 import type { Json } from '../../../lib/base/json.js'
-import { budget } from '../../../lib/host/store/handles/budget.js'
-import { distinct } from '../../../lib/host/store/handles/distinct.js'
+import { budget } from '../../kinds/budget/budget.js'
+import { distinct } from '../../kinds/distinct/distinct.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'

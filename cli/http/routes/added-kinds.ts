@@ -3,7 +3,7 @@
  */
 import type { Store } from '../../../lib/host/store/store.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../../addons/entries/kinds.js'
-import { titleOf } from '../../../lib/protocol/kinds/window.js'
+import { titleOf } from '../../../addons/kinds/window/window-kind.js'
 import { isCount, isWhole } from '../../../lib/base/limits.js'
 import { kinds, paths, signedKinds } from '../../common/kinds.js'
 import { fields, Refusal, writing, wrongField, type Answer, type Request, type Route } from '../answer.js'

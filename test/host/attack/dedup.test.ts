@@ -3,7 +3,7 @@
  */
 import test, { type Test } from 'tape'
 import { memory, type Connection, type GossipNode, type NodeOptions, type Transport } from '../../../addons/entries/node.js'
-import type { Link } from '../../../lib/protocol/dial/link.js'
+import type { Link } from '../../../addons/dial/link.js'
 import { limits } from '../../../lib/base/limits.js'
 import { Clock } from '../../support/clock.js'
 import { Record } from '../../protocol/dial/record.js'

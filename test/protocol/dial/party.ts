@@ -7,10 +7,10 @@
  * resolves to all listening hosts.
  */
 import { ActionQueue } from '../../../addons/node/links/action-queue.js'
-import type { DialAction, DialInput } from '../../../lib/protocol/dial/actions.js'
-import { Dial } from '../../../lib/protocol/dial/dial.js'
-import type { Link, LinkEnd, LinkMessage } from '../../../lib/protocol/dial/link.js'
-import type { DialAttempt } from '../../../lib/protocol/dial/target.js'
+import type { DialAction, DialInput } from '../../../addons/dial/actions.js'
+import { Dial } from '../../../addons/dial/dial.js'
+import type { Link, LinkEnd, LinkMessage } from '../../../addons/dial/link.js'
+import type { DialAttempt } from '../../../addons/dial/target.js'
 import { limits, type Limits } from '../../../lib/base/limits.js'
 import type { VirtualClock } from '../../../addons/sim/clock.js'
 

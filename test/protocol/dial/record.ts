@@ -1,10 +1,10 @@
 /**
  * Drives a `Dial` step by step, and records its actions as text instead of performing them.
  */
-import type { DialAction, DialInput } from '../../../lib/protocol/dial/actions.js'
-import { Dial, type DialOptions } from '../../../lib/protocol/dial/dial.js'
-import type { Link, LinkEnd, LinkMessage } from '../../../lib/protocol/dial/link.js'
-import type { DialAttempt } from '../../../lib/protocol/dial/target.js'
+import type { DialAction, DialInput } from '../../../addons/dial/actions.js'
+import { Dial, type DialOptions } from '../../../addons/dial/dial.js'
+import type { Link, LinkEnd, LinkMessage } from '../../../addons/dial/link.js'
+import type { DialAttempt } from '../../../addons/dial/target.js'
 import { withLimits, type Limits } from '../../../lib/base/limits.js'
 
 /** A `Dial` with a short method for each common input. It passes all actions to `onAction`. */

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { link, type Store } from '../../../index.js'
-import { ExpiringCounterKind } from '../../../lib/protocol/kinds/expiring.js'
+import { ExpiringCounterKind } from '../../../addons/kinds/expiring/expiring-kind.js'
 import { Network } from '../../../addons/entries/sim.js'
 import { expiringCounter, expiringRegister } from '../../../addons/entries/kinds.js'
 import { Clock } from '../../support/clock.js'

@@ -2,9 +2,9 @@
  * Finds the few cells of a crowded distinct count that a new sketch may cover, or that may cover it.
  * Each process that has added texts without a sync leaves a cell, so there may be thousands.
  */
-import type { Author } from '../log/author.js'
-import type { Tracker } from '../log/cell-index.js'
-import type { Change } from '../log/change.js'
+import type { Author } from '../../../lib/protocol/log/author.js'
+import type { Tracker } from '../../../lib/protocol/log/cell-index.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
 
 /** The rank of each register, and the registers whose rank is not 0. */
 export type Sketch = { ranks: Uint8Array; marked: number[] }

@@ -11,7 +11,7 @@
  * connection. A restarted host (a new "life") needs no special rule, because it does not answer on
  * its old links.
  */
-import { byBytes } from '../../base/utf8.js'
+import { byBytes } from '../../lib/base/utf8.js'
 import type { Dial } from './dial.js'
 import type { CloseReason, Link, LinkMessage } from './link.js'
 

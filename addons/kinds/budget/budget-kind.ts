@@ -14,14 +14,14 @@
  * - Part `>AUTHOR` holds the total transferred to that author.
  * - Part `<AUTHOR` holds the total taken back from that author, an earlier life of the same host.
  */
-import type { Json } from '../../base/json.js'
-import { isCount } from '../../base/limits.js'
-import { readAuthor, type Author } from '../log/author.js'
-import type { Tracker } from '../log/cell-index.js'
-import type { Change } from '../log/change.js'
-import type { Name } from '../log/names.js'
-import type { Kind } from './kind.js'
-import { ExactSum, integer } from './numbers.js'
+import type { Json } from '../../../lib/base/json.js'
+import { isCount } from '../../../lib/base/limits.js'
+import { readAuthor, type Author } from '../../../lib/protocol/log/author.js'
+import type { Tracker } from '../../../lib/protocol/log/cell-index.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
+import type { Kind } from '../../../lib/protocol/kinds/kind.js'
+import { ExactSum, integer } from '../../../lib/protocol/kinds/numbers.js'
 
 /** An author's totals: granted, spent, and requested from others (0 if it lacks no rights). */
 export class EscrowCell {

@@ -7,8 +7,8 @@
  * The notice also has the host's distance from a host that stays. Rights pass closing hosts only
  * towards a lower distance, and a host waits for the closing peers that are further away.
  */
-import type { Session } from '../../../protocol/sync/session.js'
-import type { Closing } from '../../../protocol/wire/message.js'
+import type { Session } from '../../../lib/protocol/sync/session.js'
+import type { Closing } from '../../../lib/protocol/wire/message.js'
 
 /** A host that stays must be fewer links away. If all hosts close, the search takes so many rounds. */
 const hopsMax = 9

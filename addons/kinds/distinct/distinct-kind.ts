@@ -14,15 +14,15 @@
  * - Dense: one digit for the rank of each register.
  * - Sparse: for each non-zero register, two digits for its number and one for its rank.
  */
-import type { Json } from '../../base/json.js'
-import { isSame, type Change } from '../log/change.js'
-import { latest } from '../log/expire-time.js'
-import type { Folding } from '../log/cached-fold.js'
-import { lanesOf } from '../log/hash-lanes.js'
-import type { Name } from '../log/names.js'
-import { byBytes } from '../../base/utf8.js'
+import type { Json } from '../../../lib/base/json.js'
+import { isSame, type Change } from '../../../lib/protocol/log/change.js'
+import { latest } from '../../../lib/protocol/log/expire-time.js'
+import type { Folding } from '../../../lib/protocol/log/cached-fold.js'
+import { lanesOf } from '../../../lib/protocol/log/hash-lanes.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
+import { byBytes } from '../../../lib/base/utf8.js'
 import { DistinctIndex, type Sketch } from './distinct-index.js'
-import type { Kind } from './kind.js'
+import type { Kind } from '../../../lib/protocol/kinds/kind.js'
 
 const digits = '0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ_abcdefghijklmnopqrstuvwxyz~'
 const valueOf = new Uint8Array(128).fill(255)

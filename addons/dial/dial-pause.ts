@@ -6,10 +6,10 @@
  *    for a minute after a write or a wait. So a user who is at work is soon back, while idle pages
  *    and programs that write by timers do not flood a large server that starts.
  */
-import { isGossipError, type SessionError } from './errors.js'
+import { isGossipError, type SessionError } from '../../lib/base/errors.js'
 import { ExtraDials, type BackoffLimits } from './extra-dials.js'
-import { isLost } from './failure-warnings.js'
-import { burstNow, type Time } from './time.js'
+import { isLost } from '../../lib/base/failure-warnings.js'
+import { burstNow, type Time } from '../../lib/base/time.js'
 
 type Scope = { readonly document?: { readonly hidden?: boolean } | undefined }
 

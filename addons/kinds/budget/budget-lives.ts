@@ -6,10 +6,10 @@
  * ignore that request. If the new life began because the clock was corrected, it also takes over the
  * previous life's rights.
  */
-import { takenFrom, type BudgetKind, type EscrowCell } from '../../../protocol/kinds/budget.js'
-import type { Change } from '../../../protocol/log/change.js'
-import type { Name } from '../../../protocol/log/names.js'
-import type { Replica } from '../../../protocol/replica/replica.js'
+import { takenFrom, type BudgetKind, type EscrowCell } from './budget-kind.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
+import type { Replica } from '../../../lib/protocol/replica/replica.js'
 import type { BudgetWriter } from './budget-writer.js'
 
 export class BudgetLives {

@@ -5,8 +5,8 @@
  * When targets come and go, it requests the actions `expect` and `forget`. So `coherent` depends on
  * the hosts that are kept.
  */
-import { withoutToken } from '../../base/redact-address.js'
-import { ExtraDials } from '../../base/extra-dials.js'
+import { withoutToken } from '../../lib/base/redact-address.js'
+import { ExtraDials } from './extra-dials.js'
 import { Backoff } from './backoff.js'
 import type { Dial } from './dial.js'
 import { Target } from './target.js'

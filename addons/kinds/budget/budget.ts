@@ -2,19 +2,19 @@
  * Implements the handle of a budget: an amount that hosts never overspend, even while they are
  * disconnected.
  */
-import { abortSignal } from '../../../base/abort.js'
-import { checkOptions, span } from '../../../base/option-rules.js'
-import { GossipError, shown, shownWrong } from '../../../base/errors.js'
-import { BudgetKind, EscrowCell, takenFrom } from '../../../protocol/kinds/budget.js'
-import { isWhole } from '../../../base/limits.js'
-import { latest, momentOf, type Expire } from '../../../protocol/log/expire-time.js'
-import type { Name } from '../../../protocol/log/names.js'
-import type { StoreKind } from '../added-kinds.js'
+import { abortSignal } from '../../../lib/base/abort.js'
+import { checkOptions, span } from '../../../lib/base/option-rules.js'
+import { GossipError, shown, shownWrong } from '../../../lib/base/errors.js'
+import { BudgetKind, EscrowCell, takenFrom } from './budget-kind.js'
+import { isWhole } from '../../../lib/base/limits.js'
+import { latest, momentOf, type Expire } from '../../../lib/protocol/log/expire-time.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
+import type { StoreKind } from '../../../lib/host/store/added-kinds.js'
 import { BudgetKeeper } from './budget-keeper.js'
-import type { BasicStore } from '../basic-store.js'
-import { Handle } from './handle.js'
-import type { Until, WriteOptions } from './handle.js'
-import type { Reading } from './listenable.js'
+import type { BasicStore } from '../../../lib/host/store/basic-store.js'
+import { Handle } from '../../../lib/host/store/handles/handle.js'
+import type { Until, WriteOptions } from '../../../lib/host/store/handles/handle.js'
+import type { Reading } from '../../../lib/host/store/handles/listenable.js'
 
 /** The value of a budget, as known to this host. */
 export type BudgetValue = {

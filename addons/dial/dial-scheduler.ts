@@ -15,9 +15,9 @@
  *
  * A mesh does not keep every host at a name that is "crowded" (`crowded-dns-names.ts`).
  */
-import { unansweredDial, ungreetedDial } from '../../base/connection-failures.js'
-import { isGossipError } from '../../base/errors.js'
-import { Patience } from '../../base/patience.js'
+import { unansweredDial, ungreetedDial } from '../../lib/base/connection-failures.js'
+import { isGossipError } from '../../lib/base/errors.js'
+import { Patience } from '../../lib/base/patience.js'
 import { CrowdedDnsNames } from './crowded-dns-names.js'
 import type { Dial } from './dial.js'
 import type { Link, LinkEnd, PeerIdentity } from './link.js'

@@ -4,7 +4,7 @@
  *
  * Also bans an address for `shunMs` after too many "faults": protocol errors, such as a wrong key.
  */
-import type { Limits } from '../../base/limits.js'
+import type { Limits } from '../../lib/base/limits.js'
 
 /** The name of the limit that refuses a link. */
 export type InboundLimit = 'inboundMax' | 'inboundAddressMax' | 'pendingMax' | 'pendingAddressMax' | 'faultsMax'

@@ -2,18 +2,18 @@
  * Implements the handle of a sliding window, which counts occurrences in the last minute or another
  * span.
  */
-import { checkOptions } from '../../../base/option-rules.js'
-import { GossipError, shownWrong } from '../../../base/errors.js'
-import { isSpan, partOf, steps, titleOf, untilOf, WindowKind, windowName } from '../../../protocol/kinds/window.js'
-import type { Counts } from '../../../protocol/kinds/window.js'
-import { isWhole } from '../../../base/limits.js'
-import { exceeds } from '../../../base/utf8.js'
-import type { StoreKind } from '../added-kinds.js'
-import type { BasicStore } from '../basic-store.js'
-import { Handle } from './handle.js'
-import { Listenable } from './listenable.js'
-import type { Reading } from './listenable.js'
-import { watchOverTime } from './subscribe-over-time.js'
+import { checkOptions } from '../../../lib/base/option-rules.js'
+import { GossipError, shownWrong } from '../../../lib/base/errors.js'
+import { isSpan, partOf, steps, titleOf, untilOf, WindowKind, windowName } from './window-kind.js'
+import type { Counts } from './window-kind.js'
+import { isWhole } from '../../../lib/base/limits.js'
+import { exceeds } from '../../../lib/base/utf8.js'
+import type { StoreKind } from '../../../lib/host/store/added-kinds.js'
+import type { BasicStore } from '../../../lib/host/store/basic-store.js'
+import { Handle } from '../../../lib/host/store/handles/handle.js'
+import { Listenable } from '../../../lib/host/store/handles/listenable.js'
+import type { Reading } from '../../../lib/host/store/handles/listenable.js'
+import { watchOverTime } from '../subscribe-over-time.js'
 
 /** The options of a sliding window. */
 export type WindowOptions = {

@@ -12,19 +12,19 @@
  * An author's stamp, floor and `expire` never fall. A later change therefore supersedes all that its
  * predecessor did, and hosts hold the same cells in whatever order changes arrive.
  */
-import { textOf, type Json } from '../../base/json.js'
-import { isCount, type Limits } from '../../base/limits.js'
-import { parseJson } from '../../base/parse-json.js'
-import type { Author } from '../log/author.js'
-import { copyOf, isSame, type Change } from '../log/change.js'
-import { momentOf } from '../log/expire-time.js'
-import type { Folding } from '../log/cached-fold.js'
-import type { Name } from '../log/names.js'
-import { StampClock, stampsPerMs, type Stamp } from './hybrid-clock.js'
-import { byBytes, bytesOf, memoryOf } from '../../base/utf8.js'
-import type { splitBody } from './json-body.js'
-import type { Erasure, Kind, Reduction } from './kind.js'
-import { condensed, integer } from './numbers.js'
+import { textOf, type Json } from '../../../lib/base/json.js'
+import { isCount, type Limits } from '../../../lib/base/limits.js'
+import { parseJson } from '../../../lib/base/parse-json.js'
+import type { Author } from '../../../lib/protocol/log/author.js'
+import { copyOf, isSame, type Change } from '../../../lib/protocol/log/change.js'
+import { momentOf } from '../../../lib/protocol/log/expire-time.js'
+import type { Folding } from '../../../lib/protocol/log/cached-fold.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
+import { StampClock, stampsPerMs, type Stamp } from '../../../lib/protocol/kinds/hybrid-clock.js'
+import { byBytes, bytesOf, memoryOf } from '../../../lib/base/utf8.js'
+import type { splitBody } from '../../../lib/protocol/kinds/json-body.js'
+import type { Erasure, Kind, Reduction } from '../../../lib/protocol/kinds/kind.js'
+import { condensed, integer } from '../../../lib/protocol/kinds/numbers.js'
 
 /** The content of one cell. */
 export type ExpiringEntry<Value> = {

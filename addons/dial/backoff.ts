@@ -4,7 +4,7 @@
  * Each wait is random, below a bound that doubles with each failure. So hosts that lost their links
  * together do not all dial together (M. Brooker, "Exponential Backoff and Jitter", 2015).
  */
-import type { Limits } from '../../base/limits.js'
+import type { Limits } from '../../lib/base/limits.js'
 
 export class Backoff {
   /** The number of failures since the last stable link. */

@@ -2,17 +2,17 @@
  * Keeps one link to one address, for a `RedialledLink` or for rooms. Dials again, with backoff,
  * whenever the link is lost. A `GossipNode` uses `protocol/dial` instead.
  */
-import { DialPause } from '../base/dial-pause.js'
-import { withoutUserAndQuery } from '../base/redact-address.js'
-import { reportable, type GossipError, type SessionError } from '../base/errors.js'
-import { stalledSync, unansweredDial, ungreetedDial } from '../base/connection-failures.js'
-import type { Limits } from '../base/limits.js'
-import { afterPatience } from '../base/patience.js'
-import type { Duplex } from '../base/pull.js'
-import type { Time } from '../base/time.js'
-import { warn } from '../base/warn.js'
-import type { Connection } from './connection.js'
-import { pipeFrames, type FrameStream } from '../protocol/wire/pipe.js'
+import { DialPause } from '../../dial/dial-pause.js'
+import { withoutUserAndQuery } from '../../../lib/base/redact-address.js'
+import { reportable, type GossipError, type SessionError } from '../../../lib/base/errors.js'
+import { stalledSync, unansweredDial, ungreetedDial } from '../../../lib/base/connection-failures.js'
+import type { Limits } from '../../../lib/base/limits.js'
+import { afterPatience } from '../../../lib/base/patience.js'
+import type { Duplex } from '../../../lib/base/pull.js'
+import type { Time } from '../../../lib/base/time.js'
+import { warn } from '../../../lib/base/warn.js'
+import type { Connection } from '../../../lib/transport/connection.js'
+import { pipeFrames, type FrameStream } from '../../../lib/protocol/wire/pipe.js'
 
 /** A sync is stalled after this many links in a row have ended without progress. */
 const fruitlessMax = 2

@@ -1,7 +1,7 @@
 /**
  * Decides how often a server that may be down is dialled in between the dials of the backoff.
  *
- * 1. A server that has said `few` (`few-connections.ts`) gets an extra dial every two seconds. In a
+ * 1. A server that has said `few` (`lib/base/few-connections.ts`) gets an extra dial every two seconds. In a
  *    long outage, that gap grows to a tenth of the outage, so that the backoff soon takes over.
  * 2. Any server gets one every two seconds from a page that is in use.
  * 3. A hidden page makes no extra dials. Neither does a user who has raised a limit of the backoff.
@@ -9,7 +9,7 @@
  * The callers count no failure for an extra dial. So it neither lengthens the backoff, nor brings a
  * warning earlier, nor makes a node forget a host sooner.
  */
-import type { Limits } from './limits.js'
+import type { Limits } from '../../lib/base/limits.js'
 
 export type BackoffLimits = Pick<Limits, 'backoffMsMin' | 'backoffMsMax' | 'stableMs'>
 

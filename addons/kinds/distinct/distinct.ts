@@ -2,11 +2,11 @@
  * Implements the handle of a distinct count, which estimates how many different strings all hosts
  * have added.
  */
-import { shown } from '../../../base/errors.js'
-import { DistinctKind, estimateOf, markOf } from '../../../protocol/kinds/distinct.js'
-import type { StoreKind } from '../added-kinds.js'
-import { Handle } from './handle.js'
-import type { WriteOptions } from './handle.js'
+import { shown } from '../../../lib/base/errors.js'
+import { DistinctKind, estimateOf, markOf } from './distinct-kind.js'
+import type { StoreKind } from '../../../lib/host/store/added-kinds.js'
+import { Handle } from '../../../lib/host/store/handles/handle.js'
+import type { WriteOptions } from '../../../lib/host/store/handles/handle.js'
 
 /**
  * A handle on one distinct count. Creating it writes nothing.

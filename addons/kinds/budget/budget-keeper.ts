@@ -1,6 +1,6 @@
 /**
  * Moves the rights of budgets between hosts in the background, and wakes the `spend` calls that
- * wait for them. A host's rights are the amount that it may spend (see kinds/budget.ts).
+ * wait for them. A host's rights are the amount that it may spend (see addons/kinds/budget/budget-kind.ts).
  *
  * Requests: a host that needs more rights writes a request into its own cell. The host with the
  * most rights gives immediately. The others wait, and give only if the request is still open,
@@ -8,15 +8,15 @@
  *
  * budget-lives.ts handles restarts, and budget-closing.ts the rights of a host that closes.
  */
-import type { Core } from '../../core/core.js'
-import type { PeerEvents } from '../../core/events.js'
-import type { CoreSubscriber } from '../../core/subscriber.js'
-import { Waiters, type WaitOptions } from '../../../base/wait.js'
-import { GossipError, shown } from '../../../base/errors.js'
-import { warnOnce } from '../../../base/warn.js'
-import type { BudgetKind, EscrowCell, Share } from '../../../protocol/kinds/budget.js'
-import type { Change } from '../../../protocol/log/change.js'
-import type { Name } from '../../../protocol/log/names.js'
+import type { Core } from '../../../lib/host/core/core.js'
+import type { PeerEvents } from '../../../lib/host/core/events.js'
+import type { CoreSubscriber } from '../../../lib/host/core/subscriber.js'
+import { Waiters, type WaitOptions } from '../../../lib/base/wait.js'
+import { GossipError, shown } from '../../../lib/base/errors.js'
+import { warnOnce } from '../../../lib/base/warn.js'
+import type { BudgetKind, EscrowCell, Share } from './budget-kind.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
 import { BudgetClosing } from './budget-closing.js'
 import { BudgetLives } from './budget-lives.js'
 import { BudgetWriter } from './budget-writer.js'

@@ -4,9 +4,9 @@
  *
  * `connect(address)` creates a target without a host. The host is filled in when one answers.
  */
-import type { Patience } from '../../base/patience.js'
-import { isGossipError } from '../../base/errors.js'
-import { workedMs, type ExtraDials } from '../../base/extra-dials.js'
+import type { Patience } from '../../lib/base/patience.js'
+import { isGossipError } from '../../lib/base/errors.js'
+import { workedMs, type ExtraDials } from './extra-dials.js'
 import type { Backoff } from './backoff.js'
 import type { Link } from './link.js'
 

@@ -1,9 +1,9 @@
 /**
  * Writes the changes of budgets that no caller waits for. A write that is not possible is skipped.
  */
-import { givenTo, type BudgetKind, type EscrowCell } from '../../../protocol/kinds/budget.js'
-import type { Name } from '../../../protocol/log/names.js'
-import type { Replica } from '../../../protocol/replica/replica.js'
+import { givenTo, type BudgetKind, type EscrowCell } from './budget-kind.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
+import type { Replica } from '../../../lib/protocol/replica/replica.js'
 
 export class BudgetWriter {
   constructor(private readonly replica: Replica, private readonly kind: BudgetKind) {}

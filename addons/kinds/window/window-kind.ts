@@ -16,11 +16,11 @@
  * or 10 seconds is "rounded": its part is the next multiple of 600. Its periods expire a millisecond
  * later, which gives them names that the span equal to that part never uses.
  */
-import type { Json } from '../../base/json.js'
-import { isCount } from '../../base/limits.js'
-import type { Change } from '../log/change.js'
-import type { Name } from '../log/names.js'
-import type { Kind } from './kind.js'
+import type { Json } from '../../../lib/base/json.js'
+import { isCount } from '../../../lib/base/limits.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
+import type { Kind } from '../../../lib/protocol/kinds/kind.js'
 
 /** The number of steps (buckets) in a span. */
 export const steps = 60

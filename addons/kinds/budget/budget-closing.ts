@@ -3,11 +3,11 @@
  * this also transfers all its rights to a peer. It passes on rights that arrive meanwhile
  * (budget-handover.ts).
  */
-import { givenTo, EscrowCell, type BudgetKind, type Share } from '../../../protocol/kinds/budget.js'
-import type { Change } from '../../../protocol/log/change.js'
-import type { Name } from '../../../protocol/log/names.js'
-import type { Replica } from '../../../protocol/replica/replica.js'
-import type { Session } from '../../../protocol/sync/session.js'
+import { givenTo, EscrowCell, type BudgetKind, type Share } from './budget-kind.js'
+import type { Change } from '../../../lib/protocol/log/change.js'
+import type { Name } from '../../../lib/protocol/log/names.js'
+import type { Replica } from '../../../lib/protocol/replica/replica.js'
+import type { Session } from '../../../lib/protocol/sync/session.js'
 import { BudgetHandover } from './budget-handover.js'
 import type { BudgetWriter } from './budget-writer.js'
 

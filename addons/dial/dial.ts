@@ -7,8 +7,8 @@
  * `handle(input, now)` is the only entry that changes the state. It returns actions for the caller
  * to perform. `DialScheduler` schedules the dials, and one `Pair` for each host chooses among its links.
  */
-import { isGossipError, type GossipErrorCode } from '../../base/errors.js'
-import type { Limits } from '../../base/limits.js'
+import { isGossipError, type GossipErrorCode } from '../../lib/base/errors.js'
+import type { Limits } from '../../lib/base/limits.js'
 import type { DialAction, DialInput } from './actions.js'
 import { ActivePairs } from './active-pairs.js'
 import { DialScheduler } from './dial-scheduler.js'

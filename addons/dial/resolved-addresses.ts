@@ -6,7 +6,7 @@
  * balancer does. That shows when a second host answers there while the first is still connected,
  * or when both this node and another host have answered there.
  */
-import { BoundedMap } from '../../base/bounded-map.js'
+import { BoundedMap } from '../../lib/base/bounded-map.js'
 import type { Dial } from './dial.js'
 import type { PeerIdentity } from './link.js'
 

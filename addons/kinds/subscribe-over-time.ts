@@ -1,8 +1,8 @@
 /**
  * Implements `subscribe` for values that also change when time passes, such as sliding windows.
  */
-import { alarmOf, clockCheckAt } from '../../../base/time.js'
-import type { BasicStore } from '../basic-store.js'
+import { alarmOf, clockCheckAt } from '../../lib/base/time.js'
+import type { BasicStore } from '../../lib/host/store/basic-store.js'
 
 /**
  * Subscribes to the name with that key, and also calls `listener` at `changesAt()`, which may be
