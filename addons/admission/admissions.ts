@@ -4,7 +4,7 @@
 import { GossipError, reportable } from '../../lib/base/errors.js'
 import { encoder } from '../../lib/base/json.js'
 import { ignore } from '../../lib/base/pull.js'
-import { AsyncQueue } from '../../lib/base/async-queue.js'
+import { AsyncQueue } from '../common/async-queue.js'
 import { sha256 } from '../../lib/base/sha256.js'
 import { realTime, type Time } from '../../lib/base/time.js'
 import { changeIn, AdmissionLedger, recordOf, type Change } from './ledger.js'

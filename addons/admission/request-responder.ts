@@ -5,7 +5,7 @@
  */
 import { LazyMap } from '../../lib/base/lazy.js'
 import { isCount } from '../../lib/base/limits.js'
-import { trace } from '../../lib/base/trace.js'
+import { trace } from '../common/trace.js'
 import { isGroupRoom } from '../../lib/host/core/group-part.js'
 import { roomOf } from '../private/secret.js'
 import { isToken, must } from '../../lib/protocol/wire/checks.js'

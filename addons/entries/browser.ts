@@ -10,7 +10,7 @@ export { deleteAll, type DeleteAllOptions } from '../../lib/host/store/deletion.
 export { keepNode, type KeptNode } from '../node/browser/kept/keep-node.js'
 export type { KeptNodeOptions } from '../node/browser/kept/load.js'
 export type { NodeStatus } from '../node/browser/kept/status.js'
-export type { PublishedHandle } from '../../lib/base/published.js'
+export type { PublishedHandle } from '../common/published.js'
 export { openJournal } from '../journal/level/indexed-db.js'
 export type { PageJournal } from '../journal/level/indexed-db.js'
 export type { Listener, OwnTransport, Refuse, Transport } from '../../lib/transport/transport.js'

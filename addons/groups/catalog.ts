@@ -6,7 +6,7 @@
  */
 import { GossipError, misuse, shown } from '../../lib/base/errors.js'
 import { isObject } from '../../lib/base/json.js'
-import { AsyncQueue } from '../../lib/base/async-queue.js'
+import { AsyncQueue } from '../common/async-queue.js'
 import { parseJson } from '../../lib/base/parse-json.js'
 import { isGroupRoom } from '../../lib/host/core/group-part.js'
 import type { Device } from './device.js'

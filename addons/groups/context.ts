@@ -11,7 +11,7 @@ import { GossipError, isGossipError, reasonIn, reportable } from '../../lib/base
 import { parseJson } from '../../lib/base/parse-json.js'
 import { ignore } from '../../lib/base/pull.js'
 import { alarmOf, realTime, type Alarm, type Time } from '../../lib/base/time.js'
-import { trace } from '../../lib/base/trace.js'
+import { trace } from '../common/trace.js'
 import { Waiters } from '../../lib/base/wait.js'
 import { hexOf } from '../../lib/host/core/random-ids.js'
 import { GroupCatalog } from './catalog.js'

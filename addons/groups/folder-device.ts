@@ -8,7 +8,7 @@ import { chmod, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises
 import { dirname, join } from 'node:path'
 import { GossipError } from '../../lib/base/errors.js'
 import { ignore } from '../../lib/base/pull.js'
-import { AsyncQueue } from '../../lib/base/async-queue.js'
+import { AsyncQueue } from '../common/async-queue.js'
 import { promiseOf } from '../../lib/host/core/journal-closer.js'
 import { hexOf } from '../../lib/host/core/random-ids.js'
 import { openLocked } from '../journal/open.js'

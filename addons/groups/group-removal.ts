@@ -7,7 +7,7 @@
  * Only the pub's word during the call counts, because it may have lost a group since its last one.
  */
 import { GossipError, isGossipError, reasonIn, shown } from '../../lib/base/errors.js'
-import { AsyncQueue } from '../../lib/base/async-queue.js'
+import { AsyncQueue } from '../common/async-queue.js'
 import { turnOf } from '../../lib/base/turns.js'
 import type { Survey } from '../rooms/port/peer.js'
 import { groupIn, type Contents } from './catalog.js'

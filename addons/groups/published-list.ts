@@ -3,7 +3,7 @@
  */
 import type { Subscribe } from '../../lib/base/abort.js'
 import { GossipError, type SessionError } from '../../lib/base/errors.js'
-import { Published } from '../../lib/base/published.js'
+import { Published } from '../common/published.js'
 import type { Gone, GroupRow } from './group-row.js'
 import { linkOf } from './invitation.js'
 

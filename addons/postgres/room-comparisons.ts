@@ -1,7 +1,7 @@
 /**
  * Compares the digests of a peer's rooms with the stored ones, so that equal rooms need no load.
  */
-import { AsyncQueue } from '../../lib/base/async-queue.js'
+import { AsyncQueue } from '../common/async-queue.js'
 import { must } from '../../lib/protocol/wire/checks.js'
 import { emptyDigest } from '../rooms/loaded-store.js'
 import { verdicts } from '../rooms/wire/messages.js'

@@ -6,7 +6,7 @@
  */
 import { GossipError, isGossipError, messageOf, shown } from '../../lib/base/errors.js'
 import { ignore } from '../../lib/base/pull.js'
-import { AsyncQueue } from '../../lib/base/async-queue.js'
+import { AsyncQueue } from '../common/async-queue.js'
 import type { Core } from '../../lib/host/core/core.js'
 import type { Done, Entry, Journal, Source } from '../../lib/protocol/persistence/journal.js'
 import type { Identity } from '../../lib/protocol/signed/identity.js'

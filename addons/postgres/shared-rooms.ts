@@ -6,7 +6,7 @@
  */
 import { closedError, GossipError } from '../../lib/base/errors.js'
 import { ignore } from '../../lib/base/pull.js'
-import { trace } from '../../lib/base/trace.js'
+import { trace } from '../common/trace.js'
 import type { ConnectOptions, RoomsAddress, RoomsConnection } from '../rooms/connect.js'
 import { withRoomLimits } from '../rooms/limits.js'
 import { isRoomName, pageOf } from '../rooms/options.js'

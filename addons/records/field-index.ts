@@ -1,7 +1,7 @@
 /**
  * Finds the valid rows of a list by the value of one field, as one schema shows it.
  */
-import { WeakValues } from '../../lib/base/weak-values.js'
+import { WeakValues } from './weak-values.js'
 import { FieldHasher } from './field-hasher.js'
 import { HashColumn } from './hash-column.js'
 import type { IndexBuild, IndexedRow } from './index-build.js'

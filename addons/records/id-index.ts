@@ -1,7 +1,7 @@
 /**
  * Selects single rows by their IDs. It needs no memory for other rows, and no build.
  */
-import { WeakValues } from '../../lib/base/weak-values.js'
+import { WeakValues } from './weak-values.js'
 import type { List, Watcher } from './list.js'
 import { SortedKeys, type Keys } from './sorted-keys.js'
 import type { RowReader } from './row-reader.js'

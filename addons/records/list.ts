@@ -5,7 +5,7 @@
  */
 import { parseJson } from '../../lib/base/parse-json.js'
 import type { Work } from '../../lib/base/slices.js'
-import { WeakValues } from '../../lib/base/weak-values.js'
+import { WeakValues } from './weak-values.js'
 import { isReserved, parseName } from './format.js'
 import { HandleCache } from './handle-cache.js'
 import type { RowNaming } from './row-naming.js'

@@ -10,7 +10,7 @@
  */
 import { MultiMap } from '../../lib/base/multi-map.js'
 import { forEachInSteps, type Work } from '../../lib/base/slices.js'
-import { WeakValues } from '../../lib/base/weak-values.js'
+import { WeakValues } from './weak-values.js'
 import { SortKeyBuckets } from './sort-key-buckets.js'
 import { idDigits, parentsOf, parseName } from './format.js'
 import { SlicedJob } from './sliced-job.js'

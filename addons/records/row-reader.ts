@@ -3,7 +3,7 @@
  */
 import { textOf } from '../../lib/base/json.js'
 import { limits } from '../../lib/base/limits.js'
-import { withoutUndefined } from '../../lib/base/plain-data.js'
+import { withoutUndefined } from '../common/plain-data.js'
 import { storedFieldsOf } from './as-stored.js'
 import { keepWith } from './handle-cache.js'
 import type { Identity } from './port.js'

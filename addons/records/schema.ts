@@ -5,7 +5,7 @@ import { GossipError, isError, misuse, shown, wrongOption } from '../../lib/base
 import { flawIn, isObject, textOf, type Json } from '../../lib/base/json.js'
 import { check, hasCalls } from '../../lib/base/option-rules.js'
 import { parseJson } from '../../lib/base/parse-json.js'
-import { isPlainObject, withoutUndefined } from '../../lib/base/plain-data.js'
+import { isPlainObject, withoutUndefined } from '../common/plain-data.js'
 import { isReserved } from './format.js'
 
 export { isPlainObject }

@@ -8,7 +8,7 @@
  */
 import { misuse, shown } from '../../lib/base/errors.js'
 import { textOf, type Json } from '../../lib/base/json.js'
-import { withoutUndefined } from '../../lib/base/plain-data.js'
+import { withoutUndefined } from '../common/plain-data.js'
 import { HiddenFields, type Versions } from './hidden-fields.js'
 import { isRemoved, removesAt } from './removed-keys.js'
 import { knownPartOf } from './invalid-row-repairs.js'

@@ -4,7 +4,7 @@
 import { closedError, GossipError, isGossipError, misuse, shown } from '../../lib/base/errors.js'
 import { ignore } from '../../lib/base/pull.js'
 import type { Time } from '../../lib/base/time.js'
-import { trace } from '../../lib/base/trace.js'
+import { trace } from '../common/trace.js'
 import { shareWarnings } from '../../lib/base/warn.js'
 import type { Key } from '../../lib/host/core/key.js'
 import { useWatcher } from '../../lib/host/core/use.js'

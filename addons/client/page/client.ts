@@ -10,7 +10,7 @@ import { GossipError, isGossipError, misuse, shown, wrongOption } from '../../..
 import { quietDialsMax, warnOfDial } from '../../../lib/base/failure-warnings.js'
 import { isObject, type Json } from '../../../lib/base/json.js'
 import { checkKeys } from '../../../lib/base/check-keys.js'
-import { withoutUndefined } from '../../../lib/base/plain-data.js'
+import { withoutUndefined } from '../../common/plain-data.js'
 import { selectionOf, type Query, type QueryByName } from '../../../lib/base/query.js'
 import type { IfTyped, IfUntyped, NameIn, NameUnder, RegisterName, RegisterValue, Schema, ValueUnder } from '../../../lib/base/schema.js'
 import { realTime, type Time } from '../../../lib/base/time.js'

@@ -3,7 +3,7 @@
  *
  * The pub still has other people's photos, so those copies give way whenever the device is full.
  */
-import { expendable } from '../../../lib/base/evictable-caches.js'
+import { expendable } from '../../common/evictable-caches.js'
 import type { Login } from '../shared/login.js'
 import { hashOf, type Photo } from '../shared/photo-rows.js'
 import { browser, type Cache } from './browser-types.js'

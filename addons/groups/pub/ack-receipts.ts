@@ -6,7 +6,7 @@
  */
 import { isObject } from '../../../lib/base/json.js'
 import { isCount } from '../../../lib/base/limits.js'
-import { AsyncQueue } from '../../../lib/base/async-queue.js'
+import { AsyncQueue } from '../../common/async-queue.js'
 import { parseJson } from '../../../lib/base/parse-json.js'
 import { ignore } from '../../../lib/base/pull.js'
 import type { Vector } from '../../rooms/port/port.js'

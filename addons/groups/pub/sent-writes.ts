@@ -23,7 +23,7 @@
  * | `isSent` | the pub | all data that is here | this stream, with the receipts for later writes | `leave`, `erase` |
  */
 import { reportable } from '../../../lib/base/errors.js'
-import { AsyncQueue } from '../../../lib/base/async-queue.js'
+import { AsyncQueue } from '../../common/async-queue.js'
 import { readAuthor } from '../../../lib/protocol/log/author.js'
 import type { Survey } from '../../rooms/port/peer.js'
 import type { Measure, Vector } from '../../rooms/port/port.js'

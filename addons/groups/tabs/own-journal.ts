@@ -2,7 +2,7 @@
  * Manages the journal in which a tab writes, and *collects* other journals into it.
  */
 import { ignore } from '../../../lib/base/pull.js'
-import { AsyncQueue } from '../../../lib/base/async-queue.js'
+import { AsyncQueue } from '../../common/async-queue.js'
 import type { Contents } from '../catalog.js'
 import { BackgroundJobs, type GroupsContext } from '../context.js'
 import type { TakeFrom } from '../device.js'

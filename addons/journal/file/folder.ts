@@ -25,7 +25,7 @@ import {
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
-import { diskSizeOf } from '../../../lib/base/disk-size.js'
+import { diskSizeOf } from '../../common/disk-size.js'
 import { needsNode } from '../../../lib/base/needs-node.js'
 import { accessOf, createLike, handOverFolder, makeLike, type Access } from './permissions.js'
 import { FileReplaced, type Disk, type DiskFile, type DiskReader } from './disk.js'

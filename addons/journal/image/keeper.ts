@@ -14,7 +14,7 @@
  *    (memory-check.ts), or after a crash during an image (crash-loop-guard.ts).
  */
 import { isGossipError, messageOf, reportable } from '../../../lib/base/errors.js'
-import { trace } from '../../../lib/base/trace.js'
+import { trace } from '../../common/trace.js'
 import { Names, type Name } from '../../../lib/protocol/log/names.js'
 import type { Each, Logging } from '../../../lib/protocol/persistence/journal.js'
 import type { Sorter } from '../../../lib/protocol/persistence/sorted-keys-interface.js'

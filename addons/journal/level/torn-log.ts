@@ -7,7 +7,7 @@
  * LevelDB tells only the caller of a failure, who may be the app. So each write also reads what the
  * logs have gained since the last one, as the next start would.
  */
-import { diskSizeOf } from '../../../lib/base/disk-size.js'
+import { diskSizeOf } from '../../common/disk-size.js'
 import { GossipError, messageOf } from '../../../lib/base/errors.js'
 import { ignore } from '../../../lib/base/pull.js'
 import { nodeFs, nodeProcess } from '../node-process.js'

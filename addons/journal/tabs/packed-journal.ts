@@ -10,7 +10,7 @@
  * `discardIfCleared` empty it. The mark goes once a page that began after the clearing uses it.
  */
 import { GossipError } from '../../../lib/base/errors.js'
-import { expendable } from '../../../lib/base/evictable-caches.js'
+import { expendable } from '../../common/evictable-caches.js'
 import { parseJson } from '../../../lib/base/parse-json.js'
 import { ignore } from '../../../lib/base/pull.js'
 import { atOnce, type Work } from '../../../lib/base/slices.js'

@@ -3,7 +3,7 @@
  */
 import { misuse } from '../../../lib/base/errors.js'
 import type { Json } from '../../../lib/base/json.js'
-import { WeakValues } from '../../../lib/base/weak-values.js'
+import { WeakValues } from '../weak-values.js'
 import { checkArguments, checkPrefixFits } from '../handle-cache.js'
 import { namingOf, type RowNaming } from '../row-naming.js'
 import { isServerName, portOf, type BasicStore, type Port } from '../port.js'

@@ -2,7 +2,7 @@
  * Starts rooms that one tab can take from another.
  */
 import { ignore } from '../../../lib/base/pull.js'
-import { trace } from '../../../lib/base/trace.js'
+import { trace } from '../../common/trace.js'
 import type { AnyRoomsOptions } from '../options.js'
 import type { Rooms } from '../rooms.js'
 import { answerTabs, askForLock, type From } from '../../journal/tabs/lock-handover.js'

@@ -4,7 +4,7 @@
 import { checkWait, type ReadyOptions } from '../../../lib/base/abort.js'
 import { GossipError, reasonIn } from '../../../lib/base/errors.js'
 import { warnOfCallback } from '../../../lib/base/warn.js'
-import { Published } from '../../../lib/base/published.js'
+import { Published } from '../../common/published.js'
 import { Waiters } from '../../../lib/base/wait.js'
 import { RoomsConnection, type ConnectionStatus, type ConnectOptions, type RoomsAddress, type StatusHandle } from '../connect.js'
 import type { Network } from '../network-interface.js'

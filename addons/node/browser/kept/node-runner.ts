@@ -9,7 +9,7 @@
  * 6. While there is no node, the status has an error, unless the turn is making progress or waits for `options`.
  */
 import { GossipError, messageOf, reportable, type SessionError } from '../../../../lib/base/errors.js'
-import { Published } from '../../../../lib/base/published.js'
+import { Published } from '../../../common/published.js'
 import { ignore } from '../../../../lib/base/pull.js'
 import { warn } from '../../../../lib/base/warn.js'
 import { answerTabs, askForLock } from '../../../journal/tabs/lock-handover.js'

@@ -1,10 +1,10 @@
 /**
  * Shows a changing value to the application, as a handle for `useValue`.
  */
-import { Cleanups, subscribeUntil, type Ending, type Subscribe } from './abort.js'
-import { Listeners } from './emitter.js'
-import { printedAs } from './inspectable.js'
-import { runUnnested } from './non-reentrant.js'
+import { Cleanups, subscribeUntil, type Ending, type Subscribe } from '../../lib/base/abort.js'
+import { Listeners } from '../../lib/base/emitter.js'
+import { printedAs } from '../../lib/base/inspectable.js'
+import { runUnnested } from '../../lib/base/non-reentrant.js'
 
 /** A read-only handle on a changing value. It suits `useValue` of `pull-gossip/react`. */
 export type PublishedHandle<Value> = {

@@ -1,8 +1,8 @@
 /**
  * Passes the steps of rooms and groups to the option `debug`.
  */
-import { reportable } from './errors.js'
-import { warn } from './warn.js'
+import { reportable } from '../../lib/base/errors.js'
+import { warn } from '../../lib/base/warn.js'
 
 type Traced = {
   readonly host?: string | undefined

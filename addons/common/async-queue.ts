@@ -1,7 +1,7 @@
 /**
  * Runs asynchronous work in order, one piece at a time.
  */
-import { ignore } from './pull.js'
+import { ignore } from '../../lib/base/pull.js'
 
 export class AsyncQueue {
   #last: Promise<unknown> = Promise.resolve()

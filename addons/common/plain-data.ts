@@ -1,7 +1,7 @@
 /**
  * Turns the objects that apps pass, such as a form's state, into plain data.
  */
-import { isObject, isRawJson } from './json.js'
+import { isObject, isRawJson } from '../../lib/base/json.js'
 
 /** Whether a value is an object of any realm, but no array, raw JSON or instance of a class. */
 export function isPlainObject(value: unknown): value is Record<string, unknown> {
