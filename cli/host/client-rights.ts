@@ -4,7 +4,7 @@
 import { clientHost } from '../../addons/client/server/server.js'
 import type { Authorize } from '../../lib/host/core/authorize.js'
 import { withoutGuard } from '../../addons/node/protected-mode.js'
-import type { FurtherRight } from '../../lib/protocol/sync/access.js'
+import type { FurtherRight } from '../../lib/protocol/sync/access/access.js'
 import { exits, Failure } from '../common/exit-codes.js'
 import { suggestion } from '../common/flags.js'
 import type { HostFlags } from './run.js'

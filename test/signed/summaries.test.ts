@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Frame } from '../../index.js'
-import { sketchAuthorsMin } from '../../lib/protocol/sync/sketch.js'
+import { sketchAuthorsMin } from '../../lib/protocol/sync/vectors/sketch.js'
 import { Clock } from '../support/clock.js'
 import { slow } from '../support/slow.js'
 import { count, crowdOf, tapped } from './follow-stories.js'

@@ -3,7 +3,7 @@
  */
 import { deepEqual, equal, ok } from 'node:assert'
 import type { Frame, Source } from '../../index.js'
-import { sketchAuthorsMin } from '../../lib/protocol/sync/sketch.js'
+import { sketchAuthorsMin } from '../../lib/protocol/sync/vectors/sketch.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'
 import { count, crowdOf } from './follow-stories.js'

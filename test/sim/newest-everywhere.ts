@@ -2,7 +2,7 @@
  * Makes every catch-up begin with its newest changes, and lets new changes overtake it, as if all
  * hosts had the option `newestFirst`.
  */
-import { roundsOf } from '../../lib/protocol/sync/newest-first.js'
+import { roundsOf } from '../../lib/protocol/sync/backlog/newest-first.js'
 import { replace, type Patch } from './plant.js'
 
 export const everyPeerWantsNewest = replace('whether the peer wants the newest changes first', () => () => true)

@@ -3,10 +3,10 @@
  */
 import test from 'tape'
 import { Log } from '../../lib/protocol/log/log.js'
-import { AckRequest } from '../../lib/protocol/sync/ack-request.js'
-import { AckRetry } from '../../lib/protocol/sync/ack-retry.js'
+import { AckRequest } from '../../lib/protocol/sync/vectors/ack-request.js'
+import { AckRetry } from '../../lib/protocol/sync/vectors/ack-retry.js'
 import { ChangeReceiver } from '../../lib/protocol/sync/change-receiver.js'
-import { ImpliedClaim } from '../../lib/protocol/sync/implied-claim.js'
+import { ImpliedClaim } from '../../lib/protocol/sync/vectors/implied-claim.js'
 import { Sender } from '../../lib/protocol/sync/sender.js'
 import { slow } from '../support/slow.js'
 import { plant, replacerOf } from './plant.js'

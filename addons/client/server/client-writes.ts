@@ -3,7 +3,7 @@
  */
 import type { Expiry, WireWrite } from '../../../lib/protocol/wire/client-messages.js'
 import { misuse } from '../../../lib/base/errors.js'
-import type { Content, FurtherRight, Permit, Place } from '../../../lib/protocol/sync/access.js'
+import type { Content, FurtherRight, Permit, Place } from '../../../lib/protocol/sync/access/access.js'
 import type { Json } from '../../../lib/base/json.js'
 import { RegisterWrite, winnerOf, type RegisterKind } from '../../../lib/protocol/kinds/register.js'
 import type { Author } from '../../../lib/protocol/log/author.js'

@@ -4,7 +4,7 @@
 import type { Core } from '../../../lib/host/core/core.js'
 import type { CloseReason, Link } from '../../dial/link.js'
 import { GossipError } from '../../../lib/base/errors.js'
-import type { Access } from '../../../lib/protocol/sync/access.js'
+import type { Access } from '../../../lib/protocol/sync/access/access.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'
 import { digestOfUser } from '../../../lib/protocol/wire/user-digest.js'
 import type { Connection } from '../../../lib/transport/connection.js'

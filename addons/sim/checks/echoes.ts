@@ -8,7 +8,7 @@
  * A change may go back in four cases:
  * - Once for each request or audit message that asks for it (echo-requests.ts).
  * - With a later expiry of its name, because the peer may have dropped the name meanwhile.
- * - Once on each connection if it expires, because a catch-up sends such a value whole (sync/resends.ts).
+ * - Once on each connection if it expires, because a catch-up sends such a value whole (lib/protocol/sync/backlog/resends.ts).
  * - A marker that expires, because a host sends it to all peers once it has extended it (replica/sweep.ts).
  */
 import { latest, momentOf } from '../../../lib/protocol/log/expire-time.js'

@@ -6,7 +6,7 @@
  *
  * A *round* follows each ping. An author is *quiet* if, since the last round, its highest seq did not
  * rise and its cells did not become fewer. A round looks only at authors that changed or differ.
- * The digests of the first rounds are *gathered*, and compared by one sketch (sync/sketch.ts).
+ * The digests of the first rounds are *gathered*, and compared by one sketch (lib/protocol/sync/vectors/sketch.ts).
  *
  * Cells expire at each host by its own clock, and may do so all the time. So near an expiry, hosts also
  * compare the *lasting* digest, which covers only the cells that expire after a *horizon*. The horizon is
@@ -15,8 +15,8 @@
 import type { Author } from '../log/author.js'
 import type { Seq } from '../log/seq-set.js'
 import type { Session } from '../sync/session.js'
-import { Sketch, type Compared as Outcome } from '../sync/sketch.js'
-import { fewSymbols } from '../sync/sketch-symbols.js'
+import { Sketch, type Compared as Outcome } from '../sync/vectors/sketch.js'
+import { fewSymbols } from '../sync/vectors/sketch-symbols.js'
 import { must } from '../wire/checks.js'
 import type { AuthorDigests, Frame } from '../wire/message.js'
 import { CatchUpWait } from './catch-up-wait.js'

@@ -1,7 +1,7 @@
 /**
  * Holds a list of follows as it was at one instant, in little memory, and computes its hash.
  */
-import { digestOfItems } from '../sync/vector-digest.js'
+import { digestOfItems } from '../sync/vectors/vector-digest.js'
 import { keyDigits } from './identity.js'
 
 export class FollowSnapshot {

@@ -1,5 +1,5 @@
 /**
- * Tracks how far this host's clock is ahead of one peer's. gauge.ts tells the time.
+ * Tracks how far this host's clock is ahead of one peer's. vectors/gauge.ts tells the time.
  */
 import type { Heartbeat } from './heartbeat.js'
 

@@ -4,7 +4,7 @@
 import { Coherence } from '../../../lib/host/core/coherence.js'
 import { Absence } from '../../../lib/protocol/replica/absence.js'
 import { Lifetimes } from '../../../lib/protocol/replica/lifetime.js'
-import { Resends } from '../../../lib/protocol/sync/resends.js'
+import { Resends } from '../../../lib/protocol/sync/backlog/resends.js'
 import { replacerOf, type Patch } from '../../sim/plant.js'
 import { method } from '../../sim/spot.js'
 import type { sorts } from './hosts.js'

@@ -2,7 +2,7 @@
  * Tests what a long version vector may cost: at a stranger's symbols, at a newcomer, and while idle.
  */
 import test from 'tape'
-import { hashesOf, peel, symbolsOf } from '../../../lib/protocol/sync/sketch-symbols.js'
+import { hashesOf, peel, symbolsOf } from '../../../lib/protocol/sync/vectors/sketch-symbols.js'
 import type { Message } from '../../sim/link.js'
 import { crowdedPair, crowdFrames, keysIn } from '../../sim/sketch-stories.js'
 import { hello, made, World } from '../../sim/world.js'

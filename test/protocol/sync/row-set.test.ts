@@ -2,7 +2,7 @@
  * Tests the set of owed rows against a plain `Set`.
  */
 import test from 'tape'
-import { RowSet } from '../../../lib/protocol/sync/row-set.js'
+import { RowSet } from '../../../lib/protocol/sync/backlog/row-set.js'
 import { Chance } from '../../../addons/sim/chance.js'
 
 test('yields each row once when rows are added and deleted while it drains', (t) => {

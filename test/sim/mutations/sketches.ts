@@ -1,7 +1,7 @@
 /**
  * Defines planted bugs in sketches, and in the follows that a host keeps of its peers.
  */
-import type { EntrySnapshot } from '../../../lib/protocol/sync/ack-sender.js'
+import type { EntrySnapshot } from '../../../lib/protocol/sync/vectors/ack-sender.js'
 import { keptFollowStories } from '../../signed/kept-follow-stories.js'
 import { summaryStories } from '../../signed/summary-stories.js'
 import type { Mutation } from '../mutations.js'

@@ -1,0 +1,102 @@
+/**
+ * Lists the cells and names that a session sends again, regardless of the peer's version vector.
+ */
+import { LazyMap, LazySet } from '../../../base/lazy.js'
+import type { Author } from '../../log/author.js'
+import type { Change } from '../../log/change.js'
+import { momentOf } from '../../log/expire-time.js'
+import type { Log } from '../../log/log.js'
+import { isDeletable } from '../../log/marker-names.js'
+import type { Name } from '../../log/names.js'
+import type { Session } from '../session.js'
+
+/** A cell to resend, or a whole name if `author` is null. `until` is the log's end at that time. */
+type Resend = { name: Name; author: Author | null; part: string; until: number }
+
+export class Resends {
+  /** Cells by row, and whole names by negative id. */
+  readonly #waiting = new LazyMap<number, Resend>()
+  /** Further names to resend, which a scan must find; null if there are none. */
+  #search: { isMeant: (name: Name) => boolean; until: number } | null = null
+  /** The resend that is in progress; null if there is none. */
+  #current: Generator<Change | null, void, undefined> | null = null
+  /** The ids of the names that `addIfDropped` has looked at. */
+  readonly #checked = new LazySet<number>()
+
+  constructor(private readonly session: Session, private readonly log: Log) {}
+
+  get isEmpty(): boolean {
+    return this.#waiting.size === 0 && (this.#search ?? this.#current) === null
+  }
+
+  has({ row, name }: Change): boolean {
+    return this.#waiting.has(row) || this.#waiting.has(-name.id)
+  }
+
+  addCell({ name, author, part, row }: Change): void {
+    this.#waiting.set(row, { name, author, part, until: this.log.end })
+  }
+
+  addName(name: Name): void {
+    this.#waiting.set(-name.id, { name, author: null, part: '', until: this.log.end })
+  }
+
+  /**
+   * During a catch-up, adds a name and its markers if the peer may have dropped them: it was sent some of
+   * their cells, but none that has not expired. Its vector goes on covering such cells.
+   */
+  addIfDropped(name: Name): void {
+    const { number, peer, synced, replica: { clock, limits } } = this.session
+    if (synced) return this.#checked.clear()
+    const { twin } = name
+    if ((twin === undefined && name.size === 1) || this.#checked.has(name.id)) return
+    const names = twin === undefined ? [name] : [name, twin]
+    const value = names.find(({ kind }) => isDeletable(kind))
+    for (const { id } of names) this.#checked.add(id)
+    // What the peer has just sent may belong to a value that it has started from empty.
+    const isHeld = ({ author, seq, from }: Change): boolean => from !== number && peer?.covers(author, seq) === true
+    const soon = clock() + limits.skewMsMax
+    // A live cell proves nothing about old cells that have come back since.
+    const isKept = (cell: Change): boolean =>
+      cell.expire !== null && momentOf(cell.expire) > soon && cell.arrival > (cell.name.expiry?.oldCellArrival ?? 0) &&
+      isHeld(cell)
+    if (value === undefined || value.someCells(1, isKept).length > 0) return
+    if (names.some((one) => one.someCells(1, isHeld).length > 0)) { for (const one of names) this.addName(one) }
+  }
+
+  search(isMeant: (name: Name) => boolean): void {
+    this.#search = { isMeant, until: this.log.end }
+  }
+
+  /** Returns the next cell's current change; null for a skipped cell or name, and undefined at the end. */
+  next(): Change | null | undefined {
+    while (!this.isEmpty) {
+      this.#current ??= this.#takeAll()
+      const next = this.#current.next()
+      if (next.done !== true) return next.value
+      this.#current = null
+    }
+    return undefined
+  }
+
+  *#takeAll(): Generator<Change | null, void, undefined> {
+    for (const [key, resend] of this.#waiting) {
+      this.#waiting.delete(key)
+      yield* this.#cellsOf(resend)
+    }
+    const search = this.#search
+    if (search === null) return
+    this.#search = null
+    for (const name of this.log.names) {
+      if (search.isMeant(name)) yield* this.#cellsOf({ name, author: null, part: '', until: search.until })
+      else yield null
+    }
+  }
+
+  *#cellsOf({ name, author, part, until }: Resend): Generator<Change | null, void, undefined> {
+    const cells = author === null ? this.log.cellsOf(name) : [this.log.names.find(name.kind, name.text)?.find(author, part)]
+    for (const change of cells) {
+      yield change !== undefined && (change.arrival <= until || change.from !== this.session.number) ? change : null
+    }
+  }
+}
