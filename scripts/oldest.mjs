@@ -16,9 +16,9 @@ const copied = [
   'example',
   'test/support/untyped.d.ts',
   'test/support/slow.ts',
-  'test/records/public-types.test.ts',
-  'test/host/stream/types.test.ts',
-  'test/host/store/schema.test.ts'
+  'test/addons/records/public-types.test.ts',
+  'test/lib/host/stream/types.test.ts',
+  'test/lib/host/store/schema.test.ts'
 ]
 
 /** Writes into a folder what a user's compiler reads. */

@@ -10,7 +10,7 @@
 import { spawnSync } from 'node:child_process'
 import { parseArgs } from 'node:util'
 import { simulate, VirtualClock } from '../addons/entries/sim.js'
-import { behaviours, siegeOf, type Behaviour } from './host/attack/sybils.js'
+import { behaviours, siegeOf, type Behaviour } from './lib/host/attack/sybils.js'
 import { holdsProperties, testFiles } from './runner/plan.mjs'
 import { checkedNetwork } from './sim/checked-networks.js'
 import { mortalHistory } from './sim/expiring-names.js'
@@ -82,8 +82,8 @@ const sorts: readonly Sort[] = [
   {
     name: 'frames gone wrong, a million each',
     share: 1,
-    faults: (seed) => file('test/protocol/sync/fuzz.test.ts', { ...million, SEED: String(seed) }),
-    replay: (seed) => `FUZZ=1000000 SEED=${seed} node --import tsx test/protocol/sync/fuzz.test.ts`
+    faults: (seed) => file('test/lib/protocol/sync/fuzz.test.ts', { ...million, SEED: String(seed) }),
+    replay: (seed) => `FUZZ=1000000 SEED=${seed} node --import tsx test/lib/protocol/sync/fuzz.test.ts`
   },
   { name: 'histories', share: 1, faults: (seed) => runSchedule(seed).faults, replay: (seed) => `npm run sim -- --seed ${seed}` },
   {
@@ -131,27 +131,27 @@ const sorts: readonly Sort[] = [
   {
     name: 'sessions gone wrong over sockets, five thousand each',
     share: 1,
-    faults: (seed) => file('test/host/attack/fuzz.test.ts', { FUZZ: '5000', SEED: String(seed) }),
-    replay: (seed) => `FUZZ=5000 SEED=${seed} node --import tsx test/host/attack/fuzz.test.ts`
+    faults: (seed) => file('test/lib/host/attack/fuzz.test.ts', { FUZZ: '5000', SEED: String(seed) }),
+    replay: (seed) => `FUZZ=5000 SEED=${seed} node --import tsx test/lib/host/attack/fuzz.test.ts`
   },
   { name: '4,000 sybils around 200 hosts', share: 1, faults: sybils, replay: (seed) => `npm run sybils -- --seed ${seed}` },
   {
     name: 'three hosts with journals, killed a hundred times',
     share: 1,
-    faults: (seed) => file('test/journal/kill/kill.test.ts', { KILLS: '100', SEED: String(seed) }),
-    replay: (seed) => `KILLS=100 SEED=${seed} node --import tsx test/journal/kill/kill.test.ts`
+    faults: (seed) => file('test/addons/journal/kill/kill.test.ts', { KILLS: '100', SEED: String(seed) }),
+    replay: (seed) => `KILLS=100 SEED=${seed} node --import tsx test/addons/journal/kill/kill.test.ts`
   },
   {
     name: 'hosts with journals in virtual time',
     share: 1,
-    faults: (seed) => file('test/protocol/persistence/journaled.test.ts', { HISTORIES: '300', SEED: String(seed) }),
-    replay: (seed) => `HISTORIES=300 SEED=${seed} node --import tsx test/protocol/persistence/journaled.test.ts`
+    faults: (seed) => file('test/lib/protocol/persistence/journaled.test.ts', { HISTORIES: '300', SEED: String(seed) }),
+    replay: (seed) => `HISTORIES=300 SEED=${seed} node --import tsx test/lib/protocol/persistence/journaled.test.ts`
   },
   {
     name: 'models of the kinds',
     share: 1,
-    faults: (seed) => file('test/protocol/kinds/model.test.ts', { SEED: String(seed) }),
-    replay: (seed) => `SEED=${seed} node --import tsx test/protocol/kinds/model.test.ts`
+    faults: (seed) => file('test/lib/protocol/kinds/model.test.ts', { SEED: String(seed) }),
+    replay: (seed) => `SEED=${seed} node --import tsx test/lib/protocol/kinds/model.test.ts`
   },
   {
     name: 'properties',

@@ -5,7 +5,7 @@
  *     npm run mutants -- records                             100 mutants
  *     npm run mutants -- records --count 300 --seed 2        another sample
  *     npm run mutants -- records --at sorted-keys.ts:39            those of a line or a file, or one as it was printed
- *     npm run mutants -- records --tests test/records/views  with other test files
+ *     npm run mutants -- records --tests test/addons/records/views  with other test files
  *     npm run mutants -- records --seconds 3                 only each mutant's fastest tests, so more survive
  *
  * `--at` and `--tests` may be repeated. Strings are not mutated, since most are messages.

@@ -32,7 +32,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/operations/fleet.md': ['yaml'], // test/system/fleet/pub.test.ts
   'docs/recipes/frameworks.md': ['js', 'vue'], // test/release/frameworks; React also in test/system/runtimes
   'docs/operations/http.md': ['html'], // test/system/page/reconnects.test.ts
-  'docs/operations/deployment.md': ['dockerfile', 'ini', 'yaml'], // test/program/operations.test.ts
+  'docs/operations/deployment.md': ['dockerfile', 'ini', 'yaml'], // test/cli/operations.test.ts
   'docs/operations/postgres.md': ['js'], // test/system/postgres/manual.test.ts
   'docs/guide/private-groups.md': ['jsx'], // test/system/frameworks
   'docs/recipes/jobs-and-quotas.md': ['python'], // python.test.ts

@@ -13,9 +13,9 @@ import { createBus as createNodeBus, createNode } from '../../addons/entries/nod
 import { createPub } from '../../addons/entries/pub.js'
 import { createRooms } from '../../addons/entries/rooms.js'
 import { createRooms as createPageRooms, takeover } from '../../addons/rooms/page/index.js'
-import { World } from '../adapters/secret-stack/stand-ins.js'
-import { defineGlobals, PageStorage } from '../journal/page-storage.js'
-import { ann } from '../signed/hosts.js'
+import { World } from '../addons/adapters/secret-stack/stand-ins.js'
+import { defineGlobals, PageStorage } from '../addons/journal/page-storage.js'
+import { ann } from '../addons/signed/hosts.js'
 import { scratchFolder } from '../support/scratch.js'
 import { warningsIn } from '../support/warnings.js'
 

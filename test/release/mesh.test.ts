@@ -4,7 +4,7 @@
 import test from 'tape'
 import type * as Today from '../../addons/entries/node.js'
 import { forEachRelease } from '../support/released.js'
-import { Fleet, uriOf } from '../node/mesh/fleet.js'
+import { Fleet, uriOf } from '../addons/node/mesh/fleet.js'
 
 forEachRelease('routes beside hosts', (project, version) => {
   test(`delays no change when one host of a ring runs ${version}`, async (t) => {

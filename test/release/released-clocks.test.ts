@@ -2,9 +2,9 @@
  * Plays random histories of a group with wrong clocks, beside a pub and a member of the released version.
  */
 import test from 'tape'
-import { secretOf } from '../private/groups.js'
-import { Circle } from '../private/world/circle.js'
-import { allClocks, clockFaults, type Setting } from '../private/world/wrong-clocks.js'
+import { secretOf } from '../addons/private/groups.js'
+import { Circle } from '../addons/private/world/circle.js'
+import { allClocks, clockFaults, type Setting } from '../addons/private/world/wrong-clocks.js'
 import { seedsOf, toldOf } from '../sim/seeds.js'
 import { forEachRelease, type Project } from '../support/released.js'
 

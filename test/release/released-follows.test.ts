@@ -2,8 +2,8 @@
  * Exchanges follows with signed hosts of the released version.
  */
 import test from 'tape'
-import { count, crowdOf, readAfterFollow, refollow, tapped } from '../signed/follow-stories.js'
-import { ann, bob, carl, hostOf, net, type Host, type Person } from '../signed/hosts.js'
+import { count, crowdOf, readAfterFollow, refollow, tapped } from '../addons/signed/follow-stories.js'
+import { ann, bob, carl, hostOf, net, type Host, type Person } from '../addons/signed/hosts.js'
 import { Clock } from '../support/clock.js'
 import { forEachRelease } from '../support/released.js'
 

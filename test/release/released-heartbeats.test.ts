@@ -2,7 +2,7 @@
  * Connects idle rooms with those of the released version, over slow links.
  */
 import test from 'tape'
-import { minute, World } from '../rooms/world.js'
+import { minute, World } from '../addons/rooms/world.js'
 import { forEachRelease } from '../support/released.js'
 
 forEachRelease('heartbeats of rooms', (project, version) => {

@@ -3,8 +3,8 @@
  */
 import test from 'tape'
 import { records } from '../../addons/entries/records.js'
-import { holdsText } from '../records/lists.js'
-import { meet } from '../signed/hosts.js'
+import { holdsText } from '../addons/records/lists.js'
+import { meet } from '../addons/signed/hosts.js'
 import { Clock } from '../support/clock.js'
 import { forEachRelease, openToday } from '../support/released.js'
 import { storesAt } from '../support/stores.js'

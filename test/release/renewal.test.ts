@@ -7,7 +7,7 @@ import type * as Main from '../../index.js'
 import type { Store } from '../../index.js'
 import type * as Journals from '../../addons/entries/journal.js'
 import { renew } from '../../addons/entries/journal.js'
-import { close, exportOf, filesOf, placeOf, valuesOf, withHost } from '../journal/renew/folders.js'
+import { close, exportOf, filesOf, placeOf, valuesOf, withHost } from '../addons/journal/renew/folders.js'
 import { forEachRelease } from '../support/released.js'
 import { join } from '../support/stores.js'
 

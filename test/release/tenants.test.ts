@@ -5,7 +5,7 @@ import { build } from 'esbuild'
 import test from 'tape'
 import type { createClient } from '../../addons/entries/client.js'
 import { root } from '../docs/pages.js'
-import { Site } from '../rooms/tenants.js'
+import { Site } from '../addons/rooms/tenants.js'
 import { until } from '../support/nodes.js'
 import { forEachRelease } from '../support/released.js'
 

@@ -9,7 +9,7 @@ import { limits } from '../../lib/base/limits.js'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-/** limits.test.ts and comparisons.test.ts of test/signed test these without `edge`. */
+/** limits.test.ts and comparisons.test.ts of test/addons/signed test these without `edge`. */
 const ofSignedStores = ['livesMax', 'followsMax', 'comparisonsMax']
 
 test('finds a call of edge for each limit in a file limits.test.ts', (t) => {

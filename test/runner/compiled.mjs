@@ -12,7 +12,7 @@ import { build } from 'esbuild'
 
 /** What tests start beside themselves. */
 const started = [
-  'test/host/bus/flood-peer.ts',
+  'test/lib/host/bus/flood-peer.ts',
   'test/system/heap/heap.ts',
   'test/system/network/leaks.ts',
   'test/system/network/host.ts',

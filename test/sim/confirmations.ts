@@ -13,8 +13,8 @@ import { createRooms } from '../../addons/entries/rooms.js'
 import { Chance } from '../../addons/sim/chance.js'
 import { Shelf } from '../../addons/sim/journal.js'
 import { hour, minute, second, WorldTime } from '../promises/world/time.js'
-import { Process } from '../rooms/world/process.js'
-import { Wire } from '../rooms/world/wire.js'
+import { Process } from '../addons/rooms/world/process.js'
+import { Wire } from '../addons/rooms/world/wire.js'
 
 export type Sort = 'stores' | 'rooms'
 

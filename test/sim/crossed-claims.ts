@@ -10,8 +10,8 @@
 import { createStore, type Store } from '../../index.js'
 import { Chance } from '../../addons/sim/chance.js'
 import { hour, minute, second, WorldTime } from '../promises/world/time.js'
-import { Process } from '../rooms/world/process.js'
-import { Wire } from '../rooms/world/wire.js'
+import { Process } from '../addons/rooms/world/process.js'
+import { Wire } from '../addons/rooms/world/wire.js'
 
 const names = ['ann', 'bob', 'carl', 'dora']
 

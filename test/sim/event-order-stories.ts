@@ -2,7 +2,7 @@
  * Plays a peer frame by frame that sends events out of order.
  */
 import { eventName } from '../../lib/protocol/kinds/event.js'
-import { busAt } from '../host/bus/buses.js'
+import { busAt } from '../lib/host/bus/buses.js'
 import { Clock } from '../support/clock.js'
 import { FakePeer } from '../support/stores.js'
 

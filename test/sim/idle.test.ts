@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import { replicaOf } from '../../addons/sim/checks/check.js'
-import { Fleet, uriOf } from '../node/mesh/fleet.js'
+import { Fleet, uriOf } from '../addons/node/mesh/fleet.js'
 import { slow } from '../support/slow.js'
 import { warningsOf } from '../support/process-warnings.js'
 import { IdleMeter } from './idle.js'

@@ -4,8 +4,8 @@
 import pull from 'pull-stream'
 import { createBus, createGossip, createStore, type Store, type StoreOptions } from '../../index.js'
 import { Chance } from '../../addons/sim/chance.js'
-import { Club } from '../private/groups.js'
-import { hostOf, person } from '../signed/hosts.js'
+import { Club } from '../addons/private/groups.js'
+import { hostOf, person } from '../addons/signed/hosts.js'
 import { Clock } from '../support/clock.js'
 import { join, storeAt } from '../support/stores.js'
 

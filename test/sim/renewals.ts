@@ -13,7 +13,7 @@ import { renew, type Renewed } from '../../addons/entries/journal.js'
 import { Chance } from '../../addons/sim/chance.js'
 import { VirtualClock } from '../../addons/sim/clock.js'
 import { Shelf } from '../../addons/sim/journal.js'
-import { close, entriesIn, exportOf, hold, kinds, spanMs, valuesOf, type Entries } from '../journal/renew/folders.js'
+import { close, entriesIn, exportOf, hold, kinds, spanMs, valuesOf, type Entries } from '../addons/journal/renew/folders.js'
 
 const hosts = ['alpha', 'beta', 'gamma']
 

@@ -3,8 +3,8 @@
  */
 import assert from 'node:assert/strict'
 import { createStore, type Frame, type Store, type StoreOptions } from '../../index.js'
-import { minute, second, World as RoomsWorld } from '../rooms/world.js'
-import { Line, type LineOptions } from '../signed/line.js'
+import { minute, second, World as RoomsWorld } from '../addons/rooms/world.js'
+import { Line, type LineOptions } from '../addons/signed/line.js'
 import { Clock } from '../support/clock.js'
 import { play } from './lines/scene.js'
 import type { Setup } from './lines/setups.js'

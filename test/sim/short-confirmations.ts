@@ -14,8 +14,8 @@ import type { Through } from '../../lib/base/pull.js'
 import type { Journal } from '../../lib/protocol/persistence/journal.js'
 import { Chance } from '../../addons/sim/chance.js'
 import { minute, second, WorldTime } from '../promises/world/time.js'
-import { Process } from '../rooms/world/process.js'
-import { Wire } from '../rooms/world/wire.js'
+import { Process } from '../addons/rooms/world/process.js'
+import { Wire } from '../addons/rooms/world/wire.js'
 
 const pingMs = 20 * second
 const latencyMsMax = 10

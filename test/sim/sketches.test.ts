@@ -2,9 +2,9 @@
  * Plays each sort of random history with hosts that compare even short version vectors by sketches.
  */
 import test from 'tape'
-import { graphHistory } from '../signed/graph/history.js'
-import { keptFollowStories } from '../signed/kept-follow-stories.js'
-import { openingHistory } from '../signed/opening-history.js'
+import { graphHistory } from '../addons/signed/graph/history.js'
+import { keptFollowStories } from '../addons/signed/kept-follow-stories.js'
+import { openingHistory } from '../addons/signed/opening-history.js'
 import { slow } from '../support/slow.js'
 import { checkedNetwork } from './checked-networks.js'
 import { plant } from './plant.js'

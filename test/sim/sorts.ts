@@ -1,14 +1,14 @@
 /**
  * Lists each sort of random history, for tests that play them all with one feature forced on.
  */
-import { clientHistory } from '../client/histories/history.js'
-import { history as tabsHistory } from '../groups/world/history.js'
-import { mishaps } from '../groups/world/mishaps.js'
-import { play } from '../groups/world/world.js'
-import { meshHistory } from '../node/mesh/history.js'
-import { history as privateHistory } from '../private/world/history.js'
-import { roomsHistory } from '../rooms/histories/history.js'
-import { signedHistory } from '../signed/history.js'
+import { clientHistory } from '../addons/client/histories/history.js'
+import { history as tabsHistory } from '../addons/groups/world/history.js'
+import { mishaps } from '../addons/groups/world/mishaps.js'
+import { play } from '../addons/groups/world/world.js'
+import { meshHistory } from '../addons/node/mesh/history.js'
+import { history as privateHistory } from '../addons/private/world/history.js'
+import { roomsHistory } from '../addons/rooms/histories/history.js'
+import { signedHistory } from '../addons/signed/history.js'
 import { budgets } from './budgets.js'
 import { deletionHistory } from './deletions.js'
 import { expiringHistory } from './expiring.js'

@@ -3,7 +3,7 @@
  *
  * The result is what `Names` would hold after it was given the same cells. A real table would need as
  * much memory as the host's own, so this one keeps a few numbers for each name, outside the heap,
- * and leaves the texts in the state copy. test/journal/image/twins.test.ts compares the results.
+ * and leaves the texts in the state copy. test/addons/journal/image/twins.test.ts compares the results.
  */
 import { hashOf, type HashKey } from '../../../lib/base/siphash.js'
 import type { Work } from '../../../lib/base/slices.js'

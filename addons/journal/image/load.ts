@@ -2,7 +2,7 @@
  * Fills an empty replica from the pieces of an image.
  *
  * The replica is then as if it had read the entries of a compacted journal. The rest of the start
- * (persistence/restore.ts) does not know of the image. test/journal/image/twins.test.ts compares
+ * (persistence/restore.ts) does not know of the image. test/addons/journal/image/twins.test.ts compares
  * every field of the two.
  *
  * This file writes the fields of the log's tables directly. Methods for that would be in every page's bundle.

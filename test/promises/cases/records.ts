@@ -3,7 +3,7 @@
  */
 import type { Store } from '../../../index.js'
 import { records } from '../../../addons/entries/records.js'
-import { holdsText, titles } from '../../records/lists.js'
+import { holdsText, titles } from '../../addons/records/lists.js'
 import { arrivalMs, minute, second } from '../world/time.js'
 import type { Case } from '../world/world.js'
 

@@ -3,7 +3,7 @@
  */
 import type { Time } from '../../../lib/base/time.js'
 import type { VirtualClock } from '../../../addons/sim/clock.js'
-import { Process } from '../../rooms/world/process.js'
+import { Process } from '../../addons/rooms/world/process.js'
 
 export class Machine implements Time {
   readonly process: Process

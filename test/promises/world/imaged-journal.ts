@@ -6,7 +6,7 @@ import type { Journal } from '../../../addons/entries/journal.js'
 import { ImageKeeper } from '../../../addons/journal/image/keeper.js'
 import { Chance } from '../../../addons/sim/chance.js'
 import { FaultyDisk } from '../../../addons/sim/disk.js'
-import { AskedSchedule, journalOn } from '../../journal/image/machine.js'
+import { AskedSchedule, journalOn } from '../../addons/journal/image/machine.js'
 import type { WorldTime } from './time.js'
 
 /** Runs a store with these options, lets it close with an image of these counters, and starts it again. */

@@ -5,7 +5,7 @@ import type { Invitation } from '../../../addons/groups/invitation.js'
 import { createSecret, openGroup, pubOptions, type Group } from '../../../addons/entries/private.js'
 import type { RoomOptions } from '../../../addons/entries/rooms.js'
 import { signed } from '../../../addons/entries/signed.js'
-import { person } from '../../signed/hosts.js'
+import { person } from '../../addons/signed/hosts.js'
 import type { Mode } from './sort.js'
 
 export type Role = 'user' | 'pub'

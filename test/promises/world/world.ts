@@ -3,8 +3,8 @@
  * stores, because a pub may be unable to read, or be several servers.
  */
 import type { Test } from 'tape'
-import { Process } from '../../rooms/world/process.js'
-import { Wire, type WireEnd, type WireOptions } from '../../rooms/world/wire.js'
+import { Process } from '../../addons/rooms/world/process.js'
+import { Wire, type WireEnd, type WireOptions } from '../../addons/rooms/world/wire.js'
 import type { Feature } from '../what-works-where.js'
 import { startPub, startUser, type HostOptions, type Pub, type Setting, type User } from './hosts.js'
 import { modes } from './modes.js'

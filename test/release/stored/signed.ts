@@ -4,7 +4,7 @@
 import * as main from '../../../index.js'
 import * as files from '../../../addons/entries/journal.js'
 import * as signing from '../../../addons/entries/signed.js'
-import { bob, carl, eve, net, person } from '../../signed/hosts.js'
+import { bob, carl, eve, net, person } from '../../addons/signed/hosts.js'
 import { eventually } from '../../support/deadline.js'
 import { load, type Sample } from './sample.js'
 

@@ -5,7 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import * as main from '../../../index.js'
 import * as files from '../../../addons/entries/journal.js'
-import { exportOf } from '../../journal/renew/folders.js'
+import { exportOf } from '../../addons/journal/renew/folders.js'
 import { eventually } from '../../support/deadline.js'
 import { isAtLeast, load, type Sample } from './sample.js'
 

@@ -2,7 +2,7 @@
  * Plays a first sync over a simulated line, and measures it against what the line needs.
  */
 import { Chance } from '../../../addons/sim/chance.js'
-import { seedCrypto } from '../../groups/world/crypto.js'
+import { seedCrypto } from '../../addons/groups/world/crypto.js'
 import { second, WorldTime } from '../../promises/world/time.js'
 import { headerBytes, Line, packetBytes } from './line.js'
 import type { Device, End, Setup } from './setups.js'

@@ -4,7 +4,7 @@
 import { clearPart, SetKind } from '../../../lib/protocol/kinds/set.js'
 import { addedOf } from '../../../lib/protocol/kinds/set-body.js'
 import { momentOf } from '../../../lib/protocol/log/expire-time.js'
-import { madeAnew, valueMadeAnewEarly } from '../../protocol/replica/expiring-stores.js'
+import { madeAnew, valueMadeAnewEarly } from '../../lib/protocol/replica/expiring-stores.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 

@@ -1,7 +1,7 @@
 /**
  * Plants bugs in the version vector of a resumed sync. resumed-sync.test.ts plays their stories.
  */
-import { replace as replaceInGroups } from '../../private/mistakes/spots.js'
+import { replace as replaceInGroups } from '../../addons/private/mistakes/spots.js'
 import { group, node } from '../lines/setups.js'
 import { replace, type Patch } from '../plant.js'
 import { resumesOften, resumeStories } from '../resume-stories.js'

@@ -2,8 +2,8 @@
  * Defines planted bugs in sketches, and in the follows that a host keeps of its peers.
  */
 import type { EntrySnapshot } from '../../../lib/protocol/sync/vectors/ack-sender.js'
-import { keptFollowStories } from '../../signed/kept-follow-stories.js'
-import { summaryStories } from '../../signed/summary-stories.js'
+import { keptFollowStories } from '../../addons/signed/kept-follow-stories.js'
+import { summaryStories } from '../../addons/signed/summary-stories.js'
 import type { Mutation } from '../mutations.js'
 import { sketchStories } from '../sketch-stories.js'
 import { replace, type Patch } from '../plant.js'

@@ -1,7 +1,7 @@
 /**
  * Plants bugs that stop replication without a sign.
  */
-import { followStories } from '../../signed/follow-stories.js'
+import { followStories } from '../../addons/signed/follow-stories.js'
 import type { Mutation } from '../mutations.js'
 import { replace } from '../plant.js'
 import { stallStories } from '../stall-stories.js'

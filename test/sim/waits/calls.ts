@@ -3,7 +3,7 @@
  * call resolves, when it may reject, and when it must end.
  */
 import type { SettledOptions } from '../../../index.js'
-import { minute } from '../../rooms/world.js'
+import { minute } from '../../addons/rooms/world.js'
 import type { Host } from './host.js'
 import { nextMoment, type End } from './line.js'
 import type { Write } from './writes.js'

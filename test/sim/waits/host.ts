@@ -3,8 +3,8 @@
  */
 import { createFlood, createStore, type Store } from '../../../index.js'
 import type { Shelf } from '../../../addons/sim/journal.js'
-import { hour, type World } from '../../rooms/world.js'
-import { Process } from '../../rooms/world/process.js'
+import { hour, type World } from '../../addons/rooms/world.js'
+import { Process } from '../../addons/rooms/world/process.js'
 import { Expected } from './expected.js'
 import type { End } from './line.js'
 import { isSigned, Mode } from './modes.js'

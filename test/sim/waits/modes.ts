@@ -9,7 +9,7 @@ import { Follows } from '../../../lib/protocol/signed/follows.js'
 import { identityIn } from '../../../lib/protocol/signed/identity.js'
 import { nodeCryptography } from '../../../addons/signed/node-crypto.js'
 import { Signed } from '../../../addons/signed/signed.js'
-import { net, person } from '../../signed/hosts.js'
+import { net, person } from '../../addons/signed/hosts.js'
 import { machines, type Machine, type Script } from './script.js'
 
 export const group = await openGroup(await createSecret())

@@ -8,7 +8,7 @@
  * 3. A call rejects only at its timeout or at `close`, and `ready` ends once all routes work.
  */
 import type { Store } from '../../../index.js'
-import { second, type Host, type Wire } from '../../rooms/world.js'
+import { second, type Host, type Wire } from '../../addons/rooms/world.js'
 import { nextMoment, type Moment } from './line.js'
 import { group, Mode, nameOf } from './modes.js'
 import { Player, type Restart } from './player.js'

@@ -2,7 +2,7 @@
  * Plays random histories of waits for the command line (test/sim/run.ts), and shrinks one that fails.
  */
 import { plant } from '../plant.js'
-import { traceFrames } from '../../rooms/world/wire.js'
+import { traceFrames } from '../../addons/rooms/world/wire.js'
 import { play } from './history.js'
 import { mutations } from './mutations.js'
 import { scriptOf, sorts, type Script } from './script.js'

@@ -5,8 +5,8 @@
  * story is a script that is written by hand.
  */
 import { Chance } from '../../../addons/sim/chance.js'
-import { hour, minute, second } from '../../rooms/world.js'
-import type { Notice } from '../../rooms/world/wire.js'
+import { hour, minute, second } from '../../addons/rooms/world.js'
+import type { Notice } from '../../addons/rooms/world/wire.js'
 
 /** A machine runs one process at a time. The process's host name is the machine's, until it is renamed. */
 export type Machine = 'ann' | 'bob' | 'east' | 'west'

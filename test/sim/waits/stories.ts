@@ -1,7 +1,7 @@
 /**
  * Scripts of faults that random histories have found, or rarely find.
  */
-import { hour } from '../../rooms/world.js'
+import { hour } from '../../addons/rooms/world.js'
 import type { Script, Step } from './script.js'
 
 const route = { from: 'ann', to: 'east' } as const

@@ -2,7 +2,7 @@
  * The writes of a history, and which of them a process holds.
  */
 import type { Store } from '../../../index.js'
-import { minute, second } from '../../rooms/world.js'
+import { minute, second } from '../../addons/rooms/world.js'
 import type { Action } from './script.js'
 
 /** The default of the limit `graceMs`: for so long a host still takes a write that has expired. */

@@ -6,7 +6,7 @@ import pull from 'pull-stream'
 import { limits, type Json } from '../../../index.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { heapAfterGc } from '../../support/gc.js'
-import { changes, Target } from '../../host/attack/target.js'
+import { changes, Target } from '../../lib/host/attack/target.js'
 
 /** Measures the heap that the parser's result for `text` retains. */
 function weightOf(text: string): { parsed: number; frames: number } {

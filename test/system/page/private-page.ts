@@ -5,8 +5,8 @@ import { replicate } from '../../../addons/entries/stream.js'
 import { access, createStore, values } from '../../../addons/entries/browser.js'
 import { createSecret, openGroup } from '../../../addons/entries/private.js'
 import { webCipher } from '../../../addons/private/web-cipher.js'
-import { wronglyOpened } from '../../private/many-boxes.js'
-import { recomputed } from '../../private/vectors.js'
+import { wronglyOpened } from '../../addons/private/many-boxes.js'
+import { recomputed } from '../../addons/private/vectors.js'
 
 declare const location: { href: string; host: string }
 declare const WebSocket: new(url: string) => Parameters<typeof replicate>[1]

@@ -4,7 +4,7 @@
 import test from 'tape'
 import { createNode } from '../../../addons/entries/node.js'
 import { holds, skip } from '../../support/chromium.js'
-import { hostWithLackingPeers, markup } from '../../program/lacking-peers.js'
+import { hostWithLackingPeers, markup } from '../../cli/lacking-peers.js'
 import { post, served } from '../../support/requests.js'
 import { opened, picture } from './opened.js'
 

@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, r
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { copyFromPostgres, copyToPostgres, roomsInPostgres, type PostgresStorage } from '../../../addons/entries/postgres.js'
-import { rejection } from '../../rooms/hand.js'
+import { rejection } from '../../addons/rooms/hand.js'
 import { lack } from '../../support/lack.js'
 import { openRelease, type Project } from '../../support/released.js'
 import { scratchFolder } from '../../support/scratch.js'

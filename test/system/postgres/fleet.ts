@@ -17,8 +17,8 @@ import { createRooms, type OpenRoom, type Rooms, type RoomsOptions } from '../..
 import { journalsInMemory } from '../../promises/world/journals.js'
 import { modes, type Role } from '../../promises/world/modes.js'
 import { arrivalMs, hour, WorldTime } from '../../promises/world/time.js'
-import { Process } from '../../rooms/world/process.js'
-import { Wire } from '../../rooms/world/wire.js'
+import { Process } from '../../addons/rooms/world/process.js'
+import { Wire } from '../../addons/rooms/world/wire.js'
 import { sharedCluster } from './cluster.js'
 
 export type Story = (fleet: Fleet) => Promise<void>

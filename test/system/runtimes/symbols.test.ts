@@ -7,8 +7,8 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import test from 'tape'
-import { digestOf, SecondSketch } from '../../protocol/spec/second-sketch.js'
-import { offer, writersOf } from '../../protocol/spec/sketching-store.js'
+import { digestOf, SecondSketch } from '../../lib/protocol/spec/second-sketch.js'
+import { offer, writersOf } from '../../lib/protocol/spec/sketching-store.js'
 import { bundle, host, root, served, skipBrowser } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
 import { lack } from '../../support/lack.js'
@@ -23,7 +23,7 @@ const expected = JSON.stringify({ x, sums: all?.sums, tally: first?.tally })
 
 const { code } = await bundle({
   resolveDir: root,
-  contents: `import { symbolsOf } from './test/protocol/spec/sketching-store.ts'
+  contents: `import { symbolsOf } from './test/lib/protocol/spec/sketching-store.ts'
     console.log(globalThis.symbols = JSON.stringify(symbolsOf(${count})))`
 })
 

@@ -2,7 +2,7 @@
  * Tests what is special in WebKit: the end of its storage process, and its keys.
  */
 import test from 'tape'
-import { personFrom } from '../../signed/hosts.js'
+import { personFrom } from '../../addons/signed/hosts.js'
 import { host } from '../../support/chromium.js'
 import { eventually } from '../../support/deadline.js'
 import { freePort } from '../../support/loopback.js'

@@ -6,7 +6,7 @@ import { distinct } from '../../../../addons/entries/kinds.js'
 import type { RoomOptions } from '../../../../addons/entries/rooms.js'
 import { followGraph, signed } from '../../../../addons/entries/signed.js'
 import { hour } from '../../../promises/world/time.js'
-import { person } from '../../../signed/hosts.js'
+import { person } from '../../../addons/signed/hosts.js'
 import { add, elements, inRoom, type Fleet, type Story } from '../fleet.js'
 
 const ann = person('ann').id

@@ -1,7 +1,7 @@
 /**
  * Stories of views that search the text which a room has stored.
  */
-import { assertSearchable, insertOddRows } from '../../../records/odd-rows.js'
+import { assertSearchable, insertOddRows } from '../../../addons/records/odd-rows.js'
 import { allModes, groupRoom, inRoom, type Story } from '../fleet.js'
 
 export const searches = {

@@ -1,0 +1,95 @@
+/**
+ * Tests that a client's work for a write does not grow with the writes before it, and that a set
+ * shows the same as if all of them were applied again.
+ */
+import test from 'tape'
+import type { Client } from '../../../addons/entries/client.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { seed } from '../../support/seed.js'
+import { visitsOf } from '../../support/work.js'
+import { mayEdit } from './edit-stories.js'
+import { World, type Page } from './world.js'
+
+/** Returns a page that is back from the cache, and whose addition to the set `cart` another tab cannot send. */
+async function returnedPage(world: World): Promise<Page> {
+  const storage = world.storage()
+  world.server('a', mayEdit)
+  const page = world.page({ storage })
+  await world.run(500)
+  page.isOffline = true
+  page.dispatch('offline')
+  page.client.set('cart').add('tea')
+  await page.hide('frozen')
+  page.isOffline = false
+  await world.run(100)
+  world.page({ route: () => undefined, storage })
+  await world.run(500)
+  page.show()
+  await world.run(500)
+  return page
+}
+
+test('does as much for a write to a watched set after 1,000 offline writes as after 10', (t) => {
+  const [few, many] = [10, 1_000].map((count) => {
+    const page = new World().page({ route: () => undefined })
+    const sets = [page.client.set('a'), page.client.set('b')]
+    for (const set of sets) set.subscribe(() => [set.size, set.has('0')])
+    for (let i = 0; i < count; i += 1) for (const set of sets) set.add(String(i))
+    return visitsOf(() => {
+      for (const set of sets) set.add('new')
+      for (const set of sets) set.delete('0')
+    })
+  })
+  t.equal(many, few)
+  t.end()
+})
+
+test('does as much for a write that waits for another tab after 1,000 such writes as after 10', async (t) => {
+  const visits: number[] = []
+  for (const count of [10, 1_000]) {
+    const page = await returnedPage(new World())
+    const cart = page.client.set('cart')
+    for (let i = 0; i < count; i += 1) cart.delete(String(i))
+    await Promise.resolve()
+    // The page sends in a microtask, which the count must include.
+    const time = page.client.time as { soon: unknown }
+    time.soon = (run: () => void) => run()
+    visits.push(visitsOf(() => cart.delete('tea')))
+    t.equal(page.client.status.value.pending, count + 2)
+  }
+  t.equal(visits[1], visits[0])
+})
+
+/** Makes a random write to the set `x`, and returns what it does to the elements. */
+function edit(client: Client, chance: Chance): (elements: Set<string>) => unknown {
+  const [element, odds] = [String(chance.whole(1, 6)), chance.next()]
+  if (odds < 0.05) client.delete({ kind: 'set', name: 'x' })
+  else client.set('x')[odds < 0.6 ? 'add' : 'delete'](element)
+  return (elements) => odds < 0.05 ? elements.clear() : elements[odds < 0.6 ? 'add' : 'delete'](element)
+}
+
+test(`shows each write to a set, and calls the listener exactly if the set has changed (SEED=${seed})`, async (t) => {
+  const [world, chance] = [new World(), new Chance(seed)]
+  const stored = world.server('a', mayEdit).node.store.set('x')
+  const { client } = world.page()
+  const set = client.set('x')
+  const faults: string[] = []
+  let told = set.value
+  set.subscribe(() => {
+    if (String(set.value) === String(told)) faults.push(`a call for ${String(told)}`)
+    told = set.value
+  })
+  for (let round = 0; round < 40; round += 1) {
+    stored[chance.odds(0.6) ? 'add' : 'delete'](String(chance.whole(1, 6)))
+    await world.run(200)
+    if (String(told.toSorted()) !== String([...stored.value].sort())) faults.push(`${String(told)} after round ${round}`)
+    const elements = new Set(told)
+    for (let left = chance.whole(0, 8); left > 0; left -= 1) {
+      edit(client, chance)(elements)
+      const isRight = String(told) === String([...elements]) && told === set.value && set.size === elements.size &&
+        set.has('1') === elements.has('1')
+      if (!isRight) faults.push(`${String(told)} instead of ${String([...elements])}`)
+    }
+  }
+  t.deepEqual(faults, [])
+})

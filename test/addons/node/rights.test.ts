@@ -1,0 +1,219 @@
+/**
+ * Tests the rights `server` and `packets`: pages get no names of servers, and a node takes packets
+ * only from peers that may send them.
+ */
+import test, { type Test } from 'tape'
+import { WebSocket } from 'ws'
+import { createStore, link, type Rights } from '../../../index.js'
+import { memory, ws, type GossipNode, type NodeOptions, type Transport } from '../../../addons/entries/node.js'
+import { unreached } from '../../../lib/transport/connection.js'
+import { opened } from '../../../lib/transport/websocket.js'
+import { listening, loopback, memberOf, next, nodeOf, told, until } from '../../support/nodes.js'
+import { codeOf } from '../../support/stores.js'
+
+type Site = { site: GossipNode; server: GossipNode; page: GossipNode; frames: string[] }
+
+/** Dials as a browser does: with the header `Origin`. */
+const browser: Transport = {
+  ...ws(),
+  connect: (uri, signal) => opened(new WebSocket(uri, { origin: 'http://127.0.0.1' }), signal, (cause) => unreached(cause))
+}
+
+/** Creates a site with a server on TCP, and a page. `frames` has the page's traffic. */
+async function siteOf(t: Test, options: Partial<NodeOptions> = {}): Promise<Site> {
+  const site = nodeOf(t, 'site', { listen: loopback, ...options })
+  await listening(site)
+  site.listen('ws://127.0.0.1:0')
+  const [uri] = await next(site, 'listening')
+  const frames: string[] = []
+  const { key } = options
+  const server = nodeOf(t, 'server', { connect: site.info() ?? [], key })
+  const page = nodeOf(t, 'page', {
+    connect: uri,
+    key,
+    transports: { ws: browser },
+    debug: (...args) => {
+      frames.push(JSON.stringify(args))
+    }
+  })
+  await Promise.all([server.ready(), page.ready()])
+  return { site, server, page, frames }
+}
+
+const sites: Record<string, Partial<NodeOptions>> = {
+  'there is no authorize': {},
+  'authorize returns true': { authorize: () => true },
+  'authorize lets it read everything': { authorize: () => ({ read: true, write: true }) },
+  'it knows the key': { key: 'a key that pages know, too' }
+}
+
+for (const [when, options] of Object.entries(sites)) {
+  test(`keeps the names of servers from a page when ${when}`, async (t) => {
+    const { site, server, page, frames } = await siteOf(t, options)
+    server.store.register('_server/session').write('secret')
+    server.store.counter('visits').increment()
+    await until('the page has the counter', () => page.store.counter('visits').value === 1)
+    t.equal(site.store.register('_server/session').value, 'secret')
+    t.deepEqual(frames.filter((frame) => /secret|_server/.test(frame)), [])
+    await until('the page is coherent', () => page.store.coherent)
+
+    const refused = new Promise((resolve) => site.store.once('refused', ({ code }) => resolve(code)))
+    page.store.register('_server/session').write('forged')
+    t.equal(await refused, 'right')
+    t.equal(site.store.register('_server/session').value, 'secret')
+  })
+}
+
+test('keeps the names of servers from a page that connects later', async (t) => {
+  const site = nodeOf(t, 'site', { listen: 'ws://127.0.0.1:0' })
+  site.store.register('_server/session').write('secret')
+  site.store.counter('visits').increment()
+  await listening(site)
+  const page = nodeOf(t, 'page', { connect: site.info() ?? [], transports: { ws: browser } })
+  await page.ready()
+  t.deepEqual(page.store.names().map(({ name }) => name), ['visits'])
+})
+
+test('takes no page as a member when it knows the key', async (t) => {
+  const options = { key: 'a key that pages know, too', mesh: true }
+  const site = nodeOf(t, 'site', { listen: 'ws://127.0.0.1:0', ...options })
+  await listening(site)
+  const connect = site.info() ?? []
+  const page = nodeOf(t, 'page', { connect, transports: { ws: browser }, ...options })
+  await page.ready()
+  nodeOf(t, 'server', { connect, ...options })
+  await until('the server is a member', () => site.members().some(({ host }) => host === 'server'))
+  t.notOk(site.members().some(({ host }) => host === 'page'))
+})
+
+test('waits for a page in settled until the site holds a name of servers', async (t) => {
+  const { site } = await siteOf(t)
+  site.store.counter('visits').increment()
+  t.deepEqual((await site.store.settled()).sort(), ['page', 'server'])
+  site.store.counter('_server/hits').increment()
+  site.store.counter('visits').increment()
+  t.deepEqual(await site.store.settled(), ['server'])
+})
+
+test('names the peers that cannot confirm when settled times out', async (t) => {
+  const [site] = await pairOf(t, { server: false })
+  site.store.counter('_server/hits').increment()
+  const error = await site.store.settled({ timeoutMs: 1 }).catch((error: unknown) => error)
+  t.match(String(error), /ERR_TIMEOUT.*"guest" cannot confirm.*read all names/)
+})
+
+test('sends the names of servers by WebSocket when authorize grants the right', async (t) => {
+  const transports = { ws: ws({ admit: ({ url }) => (url === '/?token=4f1c' ? 'a server' : 'a visitor') }) }
+  const site = nodeOf(t, 'site', {
+    listen: 'ws://127.0.0.1:0',
+    transports,
+    authorize: ({ id }) => ({ server: id === 'a server' })
+  })
+  site.store.counter('_server/hits').increment()
+  await listening(site)
+  const server = nodeOf(t, 'server', { connect: `${site.info()}/?token=4f1c`, authorize: () => ({ server: true }) })
+  const page = nodeOf(t, 'page', { connect: site.info() ?? [] })
+  await Promise.all([server.ready(), page.ready()])
+  server.store.counter('_server/hits').increment()
+  await server.store.settled()
+  t.deepEqual([site, server, page].map(({ store }) => store.counter('_server/hits').value), [2, 2, 0])
+})
+
+/** Links two servers by WebSocket. Each has counted a hit and a visit. */
+async function serversOf(t: Test, key?: string): Promise<{ servers: [GossipNode, GossipNode]; refusals: string[] }> {
+  const a = nodeOf(t, 'a', { listen: 'ws://127.0.0.1:0', ...key !== undefined && { key } })
+  await listening(a)
+  const b = nodeOf(t, 'b', { connect: a.info() ?? [], key, expect: ['a'] })
+  a.store.expect('b')
+  const refusals: string[] = []
+  for (const node of [a, b]) {
+    node.on('refused', (why, _address, error) => refusals.push(`${node.host} ${why} ${error?.message}`))
+    for (const name of ['_server/hits', '_server/more', 'visits']) node.store.counter(name).increment()
+  }
+  await Promise.all([a.ready(), b.ready()])
+  return { servers: [a, b], refusals }
+}
+
+test('sends the names of servers by WebSocket when the network has a key', async (t) => {
+  const { servers, refusals } = await serversOf(t, 'a key that only servers know')
+  t.deepEqual(await Promise.all(servers.map(({ store }) => store.settled())), [['b'], ['a']])
+  t.deepEqual([servers.map(({ store }) => store.counter('_server/hits').value), refusals], [[2, 2], []])
+})
+
+test('tells both ends once, and stays coherent, when a WebSocket without a key withholds names', async (t) => {
+  const { servers, refusals } = await serversOf(t)
+  await until('both have reported', () => refusals.length === 2)
+  t.deepEqual(servers.map(({ store }) => [store.counter('_server/hits').value, store.counter('visits').value]), [[1, 2], [1, 2]])
+  t.match(refusals.sort().join('\n'), /^a right ERR_RIGHT.*give all servers a key.*\nb right ERR_RIGHT.*$/)
+  t.deepEqual(await Promise.all(servers.map(({ store }) => store.settled({ peers: 'connected' }))), [[], []])
+})
+
+test('sends the withheld names when a peer gets the right later', async (t) => {
+  let server = false
+  const [a, b] = [createStore({ host: 'a', authorize: () => ({ server }) }), createStore({ host: 'b' })]
+  t.teardown(() => Promise.all([a.close(), b.close()]))
+  link(a, b)
+  await until('b is in sync', () => b.coherent)
+  a.counter('_server/hits').increment()
+  a.counter('visits').increment()
+  await until('b has the other name', () => b.counter('visits').value === 1)
+  // A claim would make b believe that it holds the first change.
+  await a.settled({ peers: 1, timeoutMs: 200 }).then(() => t.fail('b confirmed a change that it lacks'), () => {})
+  t.equal(b.counter('_server/hits').value, 0)
+  server = true
+  a.reauthorize()
+  await until('b has the withheld name', () => b.counter('_server/hits').value === 1)
+})
+
+async function pairOf(t: Test, rights: Rights): Promise<[GossipNode, GossipNode]> {
+  const network = memory()
+  const site = memberOf(t, network, 'site', { authorize: () => rights })
+  await listening(site)
+  const guest = memberOf(t, network, 'guest', { connect: 'memory://site' })
+  await guest.ready()
+  return [site, guest]
+}
+
+for (const call of ['send', 'ask'] as const) {
+  test(`ends the link when a peer calls ${call} without the right`, async (t) => {
+    const [site, guest] = await pairOf(t, { packets: false })
+    const heard = told(site, 'message')
+    site.answer(() => {
+      heard.push('a question')
+    })
+    const ends = Promise.all([next(site, 'disconnect'), next(guest, 'backoff')])
+    Promise.resolve(guest[call]('site', 1)).catch(() => {})
+    const [[, here], [, { error: there }]] = await ends
+    t.deepEqual([codeOf(here), codeOf(there), heard], ['ERR_RIGHT', 'ERR_RIGHT', []])
+  })
+}
+
+test('takes the answer of a peer that may send no packets', async (t) => {
+  const [site, guest] = await pairOf(t, { packets: false })
+  guest.answer((packet) => [packet])
+  t.deepEqual(await site.ask('guest', 1), [1])
+})
+
+test('takes packets when authorize restricts only other rights', async (t) => {
+  const [site, guest] = await pairOf(t, { read: false, write: false, relay: false, server: false })
+  guest.send('site', 1)
+  t.deepEqual(await next(site, 'message'), ['guest', 1])
+})
+
+test('takes packets only on the channels that authorize allows', async (t) => {
+  const [site, guest] = await pairOf(t, { packets: (channel) => channel === 'chat' })
+  const heard: unknown[] = []
+  for (const name of ['chat', 'admin']) site.channel(name).on('message', (_, packet) => heard.push(packet))
+  guest.channel('chat').send('site', 'allowed')
+  guest.channel('admin').send('site', 'forbidden')
+  const [, error] = await next(site, 'disconnect')
+  t.deepEqual([heard, codeOf(error)], [['allowed'], 'ERR_RIGHT'])
+})
+
+test('uses a channel of servers in neither direction when the peer is no server', async (t) => {
+  const [site, guest] = await pairOf(t, { server: false })
+  site.channel('_server/jobs').on('message', () => t.fail('the packet was delivered'))
+  t.equal(site.channel('_server/jobs').send('guest', 1), 'refused')
+  guest.channel('_server/jobs').send('site', 1)
+  t.equal(codeOf((await next(site, 'disconnect'))[1]), 'ERR_RIGHT')
+})

@@ -1,0 +1,123 @@
+/**
+ * Tests all-or-nothing writes: a refused batch changes nothing, and a batch that clearly fits is
+ * accepted.
+ */
+import * as fc from 'fast-check'
+import test from 'tape'
+import type { Store } from '../../../../index.js'
+import { together } from '../../../../lib/host/store/dry-run.js'
+import { Clock } from '../../../support/clock.js'
+import { holds } from '../../../support/property.js'
+import { join, storeAt } from '../../../support/stores.js'
+import { thrown } from '../../../support/thrown.js'
+import { slow } from '../../../support/slow.js'
+
+type Group = { name: string; clear: boolean; remove: string[]; add: string[] }
+
+const limits = { cellsMax: 13, elementsMax: 9 }
+
+const element = fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f', 'g', 'h')
+const elements = fc.uniqueArray(element, { maxLength: 6 })
+const group: fc.Arbitrary<Group> = fc.record({
+  name: fc.constantFrom('s', 't'),
+  clear: fc.boolean(),
+  remove: elements,
+  add: elements
+})
+
+function write(store: Store, { name, clear, remove, add }: Group): void {
+  const set = store.set(name)
+  if (clear) set.clear()
+  for (const one of remove) set.delete(one)
+  for (const one of add) set.add(one)
+}
+
+/** A small store in which a peer added elements, too, after some groups of writes. */
+function storeAfter(groups: readonly Group[], theirs: readonly string[]): Store {
+  const clock = new Clock()
+  const [store, other] = [storeAt(clock, 'a', { limits }), storeAt(clock, 'b')]
+  for (const one of theirs) other.set('s').add(one)
+  join(store.createStream(), other.createStream())
+  clock.run(100)
+  for (const one of groups) {
+    write(store, one)
+    clock.run(100)
+  }
+  return store
+}
+
+function shown(store: Store): unknown {
+  return [store.statistics().cells, store.names().map(({ name }) => [name, store.set(name).values().sort()])]
+}
+
+/** Whether there is room for a group whatever its removes free: each element may take a cell, and so may a clear. */
+function isRoomy(store: Store, { name, clear, remove, add }: Group): boolean {
+  const more = remove.length + add.length + 1
+  const cells = store.explain(name)[0]?.cells.length ?? 0
+  return store.statistics().cells + more <= limits.cellsMax && (clear ? 0 : cells) + more <= limits.elementsMax
+}
+
+test('makes all writes or none, and refuses them only when room is short', slow, async (t) => {
+  let [refused, taken] = [0, 0]
+  await holds(
+    t,
+    'groups of writes to small sets',
+    fc.property(fc.array(group, { minLength: 4, maxLength: 7 }), elements, (groups, theirs) => {
+      const before: Group[] = []
+      for (const one of groups) {
+        const [tried, plain] = [storeAfter(before, theirs), storeAfter(before, theirs)]
+        const [was, roomy] = [shown(tried), isRoomy(tried, one)]
+        const code = thrown(() => together(tried, () => write(tried, one)))
+        const wanted = thrown(() => write(plain, one))
+        if (code === null ? wanted !== null : wanted === null && roomy) return false
+        if (JSON.stringify(shown(tried)) !== JSON.stringify(code === null ? shown(plain) : was)) return false
+        if (code === null) before.push(one)
+        if (code === null) taken += 1
+        else refused += 1
+      }
+      return true
+    }),
+    300
+  )
+  t.ok(refused > 30 && taken > 300, `${refused} groups were refused, ${taken} were taken`)
+})
+
+test('refuses a whole batch that removes and adds elements again, when the emptied set needs more room', (t) => {
+  const group: Group = { name: 't', clear: false, remove: ['e', 'b'], add: ['a', 'd', 'h', 'e', 'b'] }
+  const store = storeAfter([{ ...group, remove: [], add: ['b', 'e'] }], [])
+  for (const one of 'abcdefgh') store.set('s').add(one)
+  const before = shown(store)
+  t.equal(thrown(() => together(store, () => write(store, group))), 'ERR_FULL')
+  t.deepEqual(shown(store), before)
+  t.end()
+})
+
+test('replaces a full set in one batch, and keeps the old state when a write is invalid', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { limits: { cellsMax: 4 } })
+  const set = store.set('s')
+  for (const one of ['a', 'b', 'c', 'd']) set.add(one)
+  together(store, () => {
+    set.clear()
+    for (const one of ['e', 'f', 'g']) set.add(one)
+  })
+  t.deepEqual(set.values(), ['e', 'f', 'g'])
+  const changes: unknown[] = []
+  store.on('change', (change) => changes.push(change))
+  t.equal(
+    thrown(() => together(store, () => {
+      set.clear()
+      set.add('x'.repeat(300))
+    })),
+    'ERR_OPTION'
+  )
+  t.equal(
+    thrown(() => together(store, () => {
+      store.counter('c').increment()
+      store.counter('d').increment()
+    })),
+    'ERR_FULL'
+  )
+  t.deepEqual([set.values(), store.names(), changes], [['e', 'f', 'g'], [{ kind: 'set', name: 's' }], []])
+  t.end()
+})

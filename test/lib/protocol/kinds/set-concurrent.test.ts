@@ -1,0 +1,225 @@
+/**
+ * Tests which operation wins when hosts add, remove and clear concurrently, or receive changes
+ * late.
+ */
+import test from 'tape'
+import { link } from '../../../../index.js'
+import { Clock } from '../../../support/clock.js'
+import { storeAt, storesAt } from '../../../support/stores.js'
+import { cellsOf, chain, fakePeer, kept, said, values } from './sets.js'
+
+test('keeps an add when a remove had not seen it', (t) => {
+  const clock = new Clock()
+  const [a, b] = storesAt(clock, 'α', 'β')
+  a.set('s').add('x')
+  let cut = link(a, b)
+  clock.run(500)
+  cut()
+  b.set('s').delete('x')
+  a.set('s').delete('x')
+  a.set('s').add('x')
+  b.set('s').add('stays')
+  cut = link(a, b)
+  clock.run(500)
+  t.deepEqual([values(a), values(b)], [['stays', 'x'], ['stays', 'x']])
+  cut()
+  t.end()
+})
+
+test('removes only the seen adds, and keeps the add of a third host that had not arrived yet', (t) => {
+  const clock = new Clock()
+  const [a, b, c] = storesAt(clock, 'α', 'β', 'γ')
+  link(a, b)
+  a.set('s').add('x')
+  clock.run(500)
+  t.ok(c.set('s').add('x'), 'γ knows of no other')
+  t.ok(b.set('s').delete('x'))
+  link(b, c)
+  clock.run(500)
+  t.deepEqual([a, b, c].map((store) => values(store)), [['x'], ['x'], ['x']])
+  t.ok(a.set('s').delete('x'), 'and goes when it was seen')
+  clock.run(500)
+  t.deepEqual([a, b, c].map((store) => values(store)), [[], [], []])
+  t.end()
+})
+
+test('removes all seen adds of an element, local and remote, with one delete', (t) => {
+  const clock = new Clock()
+  const [a, b, c] = chain(clock, 'α', 'β', 'γ')
+  a.set('s').add('stays')
+  for (const store of [a, b, c]) store.set('s').add('x')
+  clock.run(500)
+  t.ok(b.set('s').delete('x'))
+  clock.run(500)
+  t.deepEqual([a, b, c].map((store) => values(store)), [['stays'], ['stays'], ['stays']])
+  t.end()
+})
+
+test('lets any host add an element again after a delete or a clear', (t) => {
+  const clock = new Clock()
+  const stores = chain(clock, 'α', 'β', 'γ')
+  for (const empty of ['delete', 'clear'] as const) {
+    for (const adder of stores) {
+      for (const remover of stores) {
+        adder.set('s').add('x')
+        clock.run(500)
+        if (empty === 'delete') remover.set('s').delete('x')
+        else remover.set('s').clear()
+        clock.run(500)
+        if (stores.some((store) => store.set('s').size > 0)) t.fail(`${remover.host} could not ${empty} what ${adder.host} added`)
+        const again = adder.set('s').add('x') && remover.set('s').delete('x') === (adder === remover)
+        t.ok(again, `${adder.host} adds again, ${remover.host} did ${empty}`)
+        clock.run(500)
+        stores[0].set('s').clear()
+        clock.run(500)
+      }
+    }
+  }
+  t.deepEqual(stores.map((store) => values(store)), [[], [], []])
+  t.end()
+})
+
+test('applies a remove that arrives before its add', (t) => {
+  const clock = new Clock()
+  const [a, b] = chain(clock, 'α', 'β')
+  const peer = fakePeer(a).say(said('y~1', 1, [1, '=x', [0, { 'z~1': 1 }]], [2, '=kept', [2, {}]]))
+  clock.run(100)
+  t.deepEqual(values(a), ['kept'])
+  peer.say(said('z~1', 2, [1, '=x', [1, {}]]))
+  clock.run(500)
+  t.deepEqual([values(a), values(b)], [['kept'], ['kept']])
+  peer.say(said('z~1', 2, [2, '=x', [2, {}]]))
+  clock.run(500)
+  t.deepEqual([values(a), values(b)], [['kept', 'x'], ['kept', 'x']], 'a later add is another one')
+  t.end()
+})
+
+test('applies a clear that arrives before its adds, to the adds that it saw and no others', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'α')
+  const peer = fakePeer(store).say(said('y~1', 1, [1, '', [0, { 'z~1': 2 }, { 'z~1': [4] }]]))
+  peer.say(said('z~1', 2, [1, '=a', [1, {}]], [2, '=b', [2, {}]], [3, '=c', [3, {}]], [4, '=d', [4, {}]], [5, '=e', [5, {}]]))
+  clock.run(200)
+  t.deepEqual(values(store), ['c', 'e'])
+  t.end()
+})
+
+test('sends a clear as one change, and keeps the elements that it had not seen', (t) => {
+  const clock = new Clock()
+  const [a, b] = storesAt(clock, 'α', 'β')
+  const cut = link(a, b)
+  clock.run(500)
+  for (let i = 0; i < 50; i += 1) (i % 2 === 0 ? a : b).set('s').add(`e${i}`)
+  clock.run(500)
+  cut()
+  clock.run(10)
+  b.set('s').add('unseen')
+  b.set('s').add('e0')
+  const before = a.statistics().sentChanges
+  a.set('s').clear()
+  t.equal(a.set('s').size, 0)
+  link(a, b)
+  clock.run(500)
+  t.equal(a.statistics().sentChanges - before, 1)
+  t.deepEqual(
+    [values(a), values(b)],
+    [['e0', 'unseen'], ['e0', 'unseen']],
+    'also what was cleared of another host, and added anew'
+  )
+  t.end()
+})
+
+test('keeps an unseen add when a clear saw a higher seq of the same author', (t) => {
+  const clock = new Clock()
+  const [store, other] = storesAt(clock, 'α', 'β')
+  const changes = kept(store)
+  const peer = fakePeer(store).say(said('z~1', 1, [1, '=a', [1, {}]], [3, '=c', [3, {}]]))
+  clock.run(100)
+  store.set('s').clear()
+  t.equal(store.set('s').size, 0)
+  t.deepEqual(changes.at(-1)?.body, [0, { 'z~1': 1 }, { 'z~1': [3] }])
+  peer.say(said('z~1', 1, [2, '=b', [2, {}]]))
+  clock.run(100)
+  t.deepEqual(values(store), ['b'])
+  link(store, other)
+  clock.run(500)
+  t.deepEqual(values(other), ['b'], 'wherever it goes')
+  store.set('s').clear()
+  peer.say(said('z~1', 1, [4, '=c', [4, {}]]))
+  clock.run(500)
+  t.deepEqual([values(store), values(other)], [['c'], ['c']], 'and what comes after the next clear is new')
+  t.end()
+})
+
+test('ignores a removed add that arrives again late, even when its cell is gone', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'α')
+  const late = said('z~1', 1, [1, '=x', [1, {}]])
+  const first = fakePeer(store).say(late)
+  clock.run(100)
+  store.set('s').add('stays')
+  t.ok(store.set('s').delete('x'))
+  t.deepEqual(cellsOf(store), [2], 'its cell is gone')
+  for (let i = 0; i < 3; i += 1) fakePeer(store, `late${i}`).say(late)
+  first.say(late)
+  clock.run(100)
+  t.deepEqual([values(store), cellsOf(store)], [['stays'], [2]])
+  store.set('s').clear()
+  t.deepEqual(cellsOf(store), [1])
+  fakePeer(store, 'later').say(late)
+  clock.run(100)
+  t.deepEqual([values(store), cellsOf(store)], [[], [1]], 'nor after a clear')
+  t.end()
+})
+
+test('remembers a remove when the host has since added and removed the element itself', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'α')
+  const late = said('z~1', 1, [1, '=x', [1, {}]])
+  fakePeer(store).say(late)
+  clock.run(100)
+  const set = store.set('s')
+  t.deepEqual([set.add('stays'), set.delete('x'), set.add('x'), set.delete('x')], [true, true, true, true])
+  fakePeer(store, 'late').say(late)
+  clock.run(100)
+  t.deepEqual(values(store), ['stays'])
+  t.end()
+})
+
+test('ignores a late add when its own author has removed it', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'α')
+  const late = said('z~1', 1, [1, '=x', [1, {}]])
+  fakePeer(store).say(said('z~1', 1, [2, '=x', [0, {}]], [3, '=y', [3, {}]]))
+  clock.run(100)
+  fakePeer(store, 'late').say(late)
+  clock.run(100)
+  t.deepEqual(values(store), ['y'])
+  store.set('s').clear()
+  fakePeer(store, 'later').say(late)
+  clock.run(100)
+  t.deepEqual([values(store), cellsOf(store)], [[], [1]])
+  t.end()
+})
+
+test('keeps the adds of an earlier life of a host, and lets any host remove them', (t) => {
+  const clock = new Clock()
+  const [a, b] = chain(clock, 'α', 'β')
+  for (const element of ['x', 'y', 'z']) a.set('s').add(element)
+  clock.run(500)
+  void a.close()
+  clock.run(500)
+  const again = storeAt(clock, 'α')
+  again.set('s').add('z')
+  link(again, b)
+  clock.run(500)
+  t.deepEqual([values(again), values(b)], [['x', 'y', 'z'], ['x', 'y', 'z']])
+  t.ok(again.set('s').delete('y'))
+  t.equal(again.set('s').add('x'), false)
+  clock.run(500)
+  t.deepEqual(values(b), ['x', 'z'])
+  t.ok(b.set('s').delete('z') && b.set('s').delete('x'), 'the adds of both lives go together')
+  clock.run(500)
+  t.deepEqual([values(again), values(b), cellsOf(again, b)], [[], [], [1, 1]])
+  t.end()
+})
