@@ -1,5 +1,5 @@
 /**
- * Defines what a member asks a pub, and what the pub answers. See docs/spec/rooms.md.
+ * Defines what a member asks a pub, and what the pub answers. See spec/rooms.md.
  *
  *     ['admits']                                 the pub's first message after `hi`
  *     ['ask', number, token, verb, ...fields]

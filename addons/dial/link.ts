@@ -4,7 +4,7 @@
  */
 
 /**
- * The message that two nodes exchange about their link (docs/spec/meshes.md, "Nodes").
+ * The message that two nodes exchange about their link (spec/meshes.md, "Nodes").
  *
  * `choice` is above 0 if the sender has chosen this link (see `duplicate-links.ts`). `keeps` is whether the
  * sender "keeps" the receiver, that is, wants to stay connected. `uris` are where the sender

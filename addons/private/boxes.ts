@@ -1,5 +1,5 @@
 /**
- * Turns one change into a *box* and back (docs/spec/private-groups.md, "Boxes").
+ * Turns one change into a *box* and back (spec/private-groups.md, "Boxes").
  *
  * Change this construction only after a fresh review: stored boxes and their names depend on it.
  */

@@ -1,5 +1,5 @@
 /**
- * Creates a group's secret, and derives its keys, its ticket and its room's name (docs/spec/private-groups.md).
+ * Creates a group's secret, and derives its keys, its ticket and its room's name (spec/private-groups.md).
  */
 import { misuse } from '../../lib/base/errors.js'
 import { encoder } from '../../lib/base/json.js'

@@ -1,5 +1,5 @@
 /**
- * Decides when a member compares anchors, and when it writes its own (docs/spec/private-groups.md, "Anchors").
+ * Decides when a member compares anchors, and when it writes its own (spec/private-groups.md, "Anchors").
  *
  * A member *looks* once its store is quiet. Anchors change no mark, and a member writes
  * none that repeats its last. So members come to rest, also if a difference stays.

@@ -1,5 +1,5 @@
 /**
- * Defines and validates the frames of a stream of rooms. See docs/spec/rooms.md.
+ * Defines and validates the frames of a stream of rooms. See spec/rooms.md.
  *
  * The layer's own frames have the field `$`. All others belong to the current channel's session.
  */

@@ -6,7 +6,7 @@ import type { ChangeView } from '../../../lib/host/core/change-view.js'
 import { isNameListed, isSigned } from '../../../lib/host/core/inspect.js'
 import type { Store } from '../../../lib/host/store/store.js'
 
-/** Whether a marker belongs to the reset of a counter, and not to a deletion (docs/spec/data-types.md). */
+/** Whether a marker belongs to the reset of a counter, and not to a deletion (spec/data-types.md). */
 export function isOfReset({ part, body }: ChangeView): boolean {
   return Array.isArray(body) && Object.hasOwn((body as (object | undefined)[])[2] ?? {}, part)
 }

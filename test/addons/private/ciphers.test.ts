@@ -19,7 +19,7 @@ import { wronglyOpened } from './many-boxes.js'
 import { recomputed, vectorsIn } from './vectors.js'
 
 const ciphers = { 'node:crypto': async (keys: CipherKeys) => nodeCipher(keys) as Cipher, 'WebCrypto': webCipher }
-const vectors = vectorsIn(readFileSync(new URL('../../../docs/spec/private-groups.md', import.meta.url), 'utf8'))
+const vectors = vectorsIn(readFileSync(new URL('../../../spec/private-groups.md', import.meta.url), 'utf8'))
 
 for (const [name, cipherOf] of Object.entries(ciphers)) {
   test(`gives the vectors of the protocol's page when it uses ${name}`, async (t) => {

@@ -1,12 +1,12 @@
 /**
- * Computes the test vectors of docs/spec/private-groups.md from their inputs. It runs in Node and in pages.
+ * Computes the test vectors of spec/private-groups.md from their inputs. It runs in Node and in pages.
  */
 import { Boxes, type Content } from '../../../addons/private/boxes.js'
 import type { Cipher, CipherKeys } from '../../../addons/private/cipher.js'
 import { openGroup } from '../../../addons/entries/private.js'
 import { Secret } from '../../../addons/private/secret.js'
 
-/** Returns the block of vectors in the text of docs/spec/private-groups.md. */
+/** Returns the block of vectors in the text of spec/private-groups.md. */
 export function vectorsIn(page: string): string {
   return /^secret1-[^`]+(?=\n```)/m.exec(page)?.[0] ?? ''
 }

@@ -1,5 +1,5 @@
 /**
- * Tests the example of a seal in docs/spec/signed-stores.md, and the details beside it, against a store.
+ * Tests the example of a seal in spec/signed-stores.md, and the details beside it, against a store.
  */
 import test from 'tape'
 import { readFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { Clock } from '../../support/clock.js'
 import { FakePeer } from '../../support/stores.js'
 import { ann, bob, eve, give, Hand, hashOf, hostOf, personFrom, record, refusalsOf, seal, signature } from './hosts.js'
 
-const page = readFileSync(new URL('../../../docs/spec/signed-stores.md', import.meta.url), 'utf8').split('\n')
+const page = readFileSync(new URL('../../../spec/signed-stores.md', import.meta.url), 'utf8').split('\n')
 const at = page.indexOf('pull-gossip seal 1')
 const [text = '', label = '', hashes = '', message = ''] = page.slice(at - 1)
 const writer = personFrom(Buffer.alloc(32, 1))

@@ -6,7 +6,7 @@ import test from 'tape'
 import { byeError, byes, otherNet } from '../../../lib/base/connection-failures.js'
 
 test('explains every word of a bye that the protocol lists as an error', (t) => {
-  const spec = readFileSync(new URL('../../../docs/spec/protocol.md', import.meta.url), 'utf8')
+  const spec = readFileSync(new URL('../../../spec/protocol.md', import.meta.url), 'utf8')
   const table = /^\| bye \| meaning \|\n.*\n.*a normal end \|\n((?:\|.*\n)+)/m.exec(spec)?.[1] ?? ''
   const words = table.split('\n').flatMap((row) => row.split('|')[1]?.match(/\w+/g) ?? [])
   t.deepEqual([...words, 'other'].sort(), Object.keys(byes).sort())

@@ -168,8 +168,8 @@ test('leaves room in a frame for the largest change', (t) => {
   t.end()
 })
 
-test('has the defaults that the pages under docs/spec state', (t) => {
-  const folder = new URL('../../../docs/spec/', import.meta.url)
+test('has the defaults that the pages under spec state', (t) => {
+  const folder = new URL('../../../spec/', import.meta.url)
   const page = readdirSync(folder).map((name) => readFileSync(new URL(name, folder), 'utf8')).join('')
   const units = new Map([['s', 1_000], ['MiB', 1 << 20]])
   const told = [...page.matchAll(/`(\w+)`\s\(([\d,]+)\s?(\w*)\)/g)].filter(([, name = '']) => Object.hasOwn(limits, name))

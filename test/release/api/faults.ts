@@ -6,7 +6,7 @@ import { spans, type Host } from './host.js'
 import { type World } from './world.js'
 
 const fullMs = 3_000
-/** What a host that holds nothing says in its hello: docs/spec/protocol.md. */
+/** What a host that holds nothing says in its hello: spec/protocol.md. */
 const digestOfNothing = '47DEQpj8HBSa+/TImW+5JC'
 
 /** Takes an export of one host into another; not while its journal cannot be written: docs/guide/persistence.md says what that may cost. */

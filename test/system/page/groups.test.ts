@@ -43,7 +43,7 @@ function diskOf(folder: string): string {
   return files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), 'utf8')).join('\n')
 }
 
-/** Waits until the panel "What the pub holds" shows the box of a text. It decrypts as docs/spec/private-groups.md says. */
+/** Waits until the panel "What the pub holds" shows the box of a text. It decrypts as spec/private-groups.md says. */
 function boxOf(page: Page, link: string, text: string): Promise<string> {
   const bytes = Buffer.from(secretOf(link).slice('secret1-'.length, -6), 'base64url')
   const key = Buffer.from(hkdfSync('sha256', bytes, '', 'pull-gossip private 1 boxes', 32))

@@ -35,7 +35,7 @@ test('gives the vectors of the protocol, and joins a group of Node by a link', {
   const port = await served(t, await pageOfCode('test/system/page/private-page.ts'), (socket) => void replicate(pub, socket))
   const page = await opened(t, `http://${host}:${port}`)
 
-  const vectors = vectorsIn(readFileSync(`${root}docs/spec/private-groups.md`, 'utf8'))
+  const vectors = vectorsIn(readFileSync(`${root}spec/private-groups.md`, 'utf8'))
   t.equal(await inPage(page, `vectorsOf(${JSON.stringify(vectors)})`), vectors)
   t.equal((await openGroup(String(await inPage(page, 'createSecret()')))).room.length, 29)
   t.equal(await inPage(page, `location.hash = '${secret}', join()`), 11)

@@ -6,7 +6,7 @@
  * itself is never sent.
  *
  * Later messages are not protected. If an attacker could alter them, the stream needs TLS
- * (docs/spec/access.md, "The network key").
+ * (spec/access.md, "The network key").
  */
 import { encoder } from '../../../base/json.js'
 import { hmac, isSameCode } from '../../../base/hmac.js'

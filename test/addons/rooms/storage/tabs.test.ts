@@ -45,7 +45,7 @@ const noAddress = (): Promise<string> => new Promise(() => {})
 test('has every public member of rooms and of their connection', async (t) => {
   pageOf(t)
   const rooms = await start()
-  const report = readFileSync(new URL('../../../../api/rooms.api.md', import.meta.url), 'utf8')
+  const report = readFileSync(new URL('../../../api/rooms.api.md', import.meta.url), 'utf8')
   for (const [type, object] of [['AnyRooms', rooms], ['RoomsConnection', rooms.connect(noAddress)]] as const) {
     const [body = ''] = new RegExp(`class ${type}\\b.*?^}`, 'ms').exec(report) ?? []
     const members = [...body.matchAll(/^ {4}(?:readonly |get )?(\w+)[(:<]/gm)].map(([, name = '']) => name)

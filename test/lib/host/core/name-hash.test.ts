@@ -8,7 +8,7 @@ import { Clock } from '../../../support/clock.js'
 import { slow } from '../../../support/slow.js'
 import { FakePeer, storeAt } from '../../../support/stores.js'
 
-/** The hash as docs/spec/audits.md defines it. */
+/** The hash as spec/audits.md defines it. */
 function expectedOf({ replica }: Store): string {
   const name = replica.log.names.find('set', 's')
   const cells = (name?.cells() ?? []).map(({ part, author, seq, expire, body }) => {

@@ -24,7 +24,7 @@ test('counts unsent writes of a backup once while the peer remembers their start
     return pair.run(0, true, { restored }) - starts
   }
   t.equal(countAfter(startsMax - 1, false), 1_001)
-  t.equal(countAfter(startsMax, false), 2_001, 'the limit that docs/spec/timelines.md names')
+  t.equal(countAfter(startsMax, false), 2_001, 'the limit that spec/timelines.md names')
   t.equal(countAfter(startsMax, true), 1_001)
   t.end()
 })

@@ -44,7 +44,7 @@ function isQuoteOf(block: string, sent: readonly Sent[]): boolean {
 }
 
 test('begins each page of the specification with frames from the golden file that it names', (t) => {
-  const pages = manual.filter(({ path }) => path.startsWith('docs/spec/'))
+  const pages = manual.filter(({ path }) => path.startsWith('spec/'))
   t.ok(pages.length > 1)
   for (const { path, text, blocks: [first] } of pages) {
     const file = /\(`(test\/golden\/[^`]+)`\)\n\n```/.exec(text)?.[1]

@@ -1,5 +1,5 @@
 /**
- * A second implementation of sketches, which follows docs/spec/sketches.md line by line. It imports
+ * A second implementation of sketches, which follows spec/sketches.md line by line. It imports
  * nothing from the library, and uses bigints, so that it shares no habit of JavaScript's integers.
  */
 import { createHash } from 'node:crypto'

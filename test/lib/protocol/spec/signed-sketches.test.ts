@@ -1,5 +1,5 @@
 /**
- * Computes the opening of two signed stores as docs/spec/signed-stores.md describes it, and compares
+ * Computes the opening of two signed stores as spec/signed-stores.md describes it, and compares
  * that with their frames.
  */
 import test from 'tape'

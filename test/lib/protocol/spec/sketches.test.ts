@@ -1,5 +1,5 @@
 /**
- * Tests that docs/spec/sketches.md says enough about sketches: a second implementation computes the
+ * Tests that spec/sketches.md says enough about sketches: a second implementation computes the
  * page's test vector, and compares vectors with a store.
  */
 import { readFileSync } from 'node:fs'
@@ -22,7 +22,7 @@ import {
 } from './second-sketch.js'
 import { offer, sketchingStore, writersOf } from './sketching-store.js'
 
-const page = readFileSync(new URL('../../../../docs/spec/sketches.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../../../spec/sketches.md', import.meta.url), 'utf8')
 const example = /^## Symbols$.*?^```text\n(.*?)\n```/ms.exec(page)?.[1]?.split('\n') ?? []
 
 test('gets the values that Linux publishes for HalfSipHash-1-3 when the second implementation hashes', (t) => {

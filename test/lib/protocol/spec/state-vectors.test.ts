@@ -15,7 +15,7 @@ type Result = { value?: unknown; rows?: unknown; lines?: string; digest?: string
 type Vector = { changes: Change[]; kind: string; name: string; result: Result }
 
 function vectorsIn(page: string): Vector[] {
-  const block = pageOf(`docs/spec/${page}.md`).blocks.find(({ heading }) => heading === 'Test vectors')?.text ?? ''
+  const block = pageOf(`spec/${page}.md`).blocks.find(({ heading }) => heading === 'Test vectors')?.text ?? ''
   return block.replaceAll('ANN', ann.id).replaceAll('BOB', bob.id).trimEnd().split('\n\n').map((group) => {
     const lines = group.split('\n').map((line): unknown => JSON.parse(line))
     const [, , kind, name] = lines[0] as Change

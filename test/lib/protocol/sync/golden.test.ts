@@ -396,8 +396,8 @@ test('matches the transcript of a budget, a window and a distinct count', (t) =>
   t.end()
 })
 
-test('shows the first transcript in full in docs/spec/protocol.md', (t) => {
-  const page = new URL('../../../../docs/spec/protocol.md', import.meta.url)
+test('shows the first transcript in full in spec/protocol.md', (t) => {
+  const page = new URL('../../../../spec/protocol.md', import.meta.url)
   const file = 'transcripts/session-1.ndjson'
   const shown = lines<Sent>(file).map(({ from, text }) => `${from === 'α' ? '>' : '<'} ${text}\n`).join('')
   const block = new RegExp(`(?<=${file}\`\\)\\n\\n\`\`\`text\\n)[^\`]*`)

@@ -148,7 +148,7 @@ test('replicates as usual between two hosts that know the key', (t) => {
   t.end()
 })
 
-test('exchanges proofs with a fake peer that follows docs/spec/access.md', (t) => {
+test('exchanges proofs with a fake peer that follows spec/access.md', (t) => {
   const fort = new Fort({ net: 'nét' })
   const hand = fort.hand()
   const hello = helloOf(hand)
@@ -167,7 +167,7 @@ test('exchanges proofs with a fake peer that follows docs/spec/access.md', (t) =
   t.end()
 })
 
-test('has correct proofs in the golden session with a key, and in docs/spec/access.md', (t) => {
+test('has correct proofs in the golden session with a key, and in spec/access.md', (t) => {
   const text = readFileSync(new URL('../../../golden/session-4.ndjson', import.meta.url), 'utf8')
   const said = text.trimEnd().split('\n').map((line) =>
     JSON.parse((JSON.parse(line) as { text: string }).text) as Hello & { proof?: string[] }
@@ -175,7 +175,7 @@ test('has correct proofs in the golden session with a key, and in docs/spec/acce
   const [β, α] = said as [Hello, Hello]
   t.deepEqual(said[2]?.proof, [proofOf('the key of the example', α, β)])
   t.deepEqual(said[3]?.proof, ['the key to come: 2', 'the key of the example'].map((secret) => proofOf(secret, β, α)))
-  const page = readFileSync(new URL('../../../../docs/spec/access.md', import.meta.url), 'utf8')
+  const page = readFileSync(new URL('../../../../spec/access.md', import.meta.url), 'utf8')
   t.ok(page.includes(`\n${said[2]?.proof?.[0] ?? '?'}\n`))
   t.ok(page.includes(`> ${JSON.stringify(α)}\n< ${JSON.stringify(β)}\n`), 'the page shows both hellos')
   const input = /^17:pull-gossip key 1,\n.*\n.*/m.exec(page)?.[0].replaceAll('\n', '') ?? ''
@@ -380,7 +380,7 @@ test('detects the bug: a proof is not checked again when the keys change', (t) =
   t.end()
 })
 
-test('exchanges rekey with a fake peer that follows docs/spec/access.md', (t) => {
+test('exchanges rekey with a fake peer that follows spec/access.md', (t) => {
   const fort = new Fort()
   const { hand, ours, its } = admitted(fort, key)
   fort.store.rekey([key, other])

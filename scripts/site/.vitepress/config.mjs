@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path/posix'
 import { miniSearch } from './search.mjs'
 
-const contents = readFileSync(new URL('../../docs/README.md', import.meta.url), 'utf8')
+const contents = readFileSync(new URL('../../../docs/README.md', import.meta.url), 'utf8')
 const sidebar = contents.split(/^## /m).slice(1).map((section, i) => ({
   text: section.slice(0, section.indexOf('\n')),
   collapsed: i > 0,

@@ -4,7 +4,7 @@
  */
 import { cpSync, readFileSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 
-const [root, pages] = ['../', 'pages/'].map((path) => new URL(path, import.meta.url))
+const [root, pages] = ['../../', 'pages/'].map((path) => new URL(path, import.meta.url))
 const renamed = { 'README.md': 'index.md', 'docs/README.md': 'docs/index.md', LICENSE: 'LICENSE.md' }
 
 rmSync(pages, { recursive: true, force: true })
