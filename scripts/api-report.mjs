@@ -1,5 +1,5 @@
 /**
- * Writes the public API of each entry into the folder `api`, from the built package.
+ * Writes the public API of each entry into the folder `test/api`, from the built package.
  *
  *     node scripts/api-report.mjs                  rewrites the reports
  *     node scripts/api-report.mjs PACKAGE FOLDER   writes those of an installed package elsewhere
@@ -13,7 +13,7 @@ import { CompilerState, Extractor, ExtractorConfig } from '@microsoft/api-extrac
 import { entriesIn } from './entries.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const [project = root, folder = join(root, 'api')] = process.argv.slice(2).map((path) => resolve(path))
+const [project = root, folder = join(root, 'test/api')] = process.argv.slice(2).map((path) => resolve(path))
 const manifest = join(project, 'package.json')
 
 /** The files of classes that no entry exports, but whose members public classes inherit, such as `createStream`. */

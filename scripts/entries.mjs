@@ -2,7 +2,7 @@
  * Lists the package's entries: index.ts, and each file in addons/entries.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 
 /**
  * Returns the `exports` of a checkout or an installed package of any version, with a key for each
@@ -13,8 +13,10 @@ export function entriesIn(folder) {
   // esbuild would let the pattern match `pull-gossip/../base/errors`, so `./../*` forbids that.
   const { './package.json': _, './../*': _outside, './*': pattern, ...entries } = exports
   if (pattern === undefined) return entries
-  const sources = join(folder, 'addons/entries')
-  for (const file of readdirSync(existsSync(sources) ? sources : join(folder, 'dist/cjs/addons/entries')).sort()) {
+  // A checkout may have no dist, and a package has no sources.
+  const built = dirname(pattern.require.types)
+  const sources = join(folder, built.replace('./dist/cjs/', ''))
+  for (const file of readdirSync(existsSync(sources) ? sources : join(folder, built)).sort()) {
     const name = /^(.+?)(\.d)?\.ts$/.exec(file)?.[1]
     if (name !== undefined) entries[`./${name}`] ??= JSON.parse(JSON.stringify(pattern).replaceAll('*', name))
   }

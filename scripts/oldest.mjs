@@ -23,7 +23,7 @@ const copied = [
 
 /** Writes into a folder what a user's compiler reads. */
 function publish(folder) {
-  const args = ['-p', 'tsconfig.build.json', '--emitDeclarationOnly', '--noCheck', '--singleThreaded', '--outDir', folder]
+  const args = ['-p', 'scripts/tsconfig.build.json', '--emitDeclarationOnly', '--noCheck', '--singleThreaded', '--outDir', folder]
   const { status } = spawnSync(process.execPath, [...engine, 'node_modules/typescript-7/bin/tsc', ...args], {
     cwd: root,
     stdio: 'inherit'

@@ -33,7 +33,7 @@ const sources = {
 
 /** The size of a bundle that exports these names, in bytes. */
 async function sizeOf(names) {
-  const contents = names.map((name) => `export { ${name} } from './lib/${sources[name] ?? 'entries/browser'}.js'\n`).join('')
+  const contents = names.map((name) => `export { ${name} } from './addons/${sources[name] ?? 'entries/browser'}.js'\n`).join('')
   const { outputFiles: [page] } = await build({
     stdin: { contents, resolveDir: root, loader: 'ts' },
     absWorkingDir: root,

@@ -13,7 +13,7 @@ export function prune(root, entries) {
   const targets = entries.flatMap((entry) => [...Object.values(entry.import), ...Object.values(entry.require)])
   const reached = new Set(targets.map((path) => join(root, path)))
   for (const file of reached) for (const next of importsOf(file)) reached.add(next)
-  for (const folder of ['dist/esm/lib', 'dist/cjs/lib']) {
+  for (const folder of ['dist/esm/lib', 'dist/esm/addons', 'dist/cjs/lib', 'dist/cjs/addons']) {
     const files = readdirSync(join(root, folder), { recursive: true }).map((path) => join(root, folder, path))
     for (const file of files) if (/\.[jt]s$/.test(file) && !reached.has(file)) rmSync(file)
   }

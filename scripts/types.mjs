@@ -15,11 +15,11 @@ for (const args of [...projects.map(newest), ['scripts/oldest.mjs']]) {
   if (status !== 0) process.exit(1)
 }
 
-// The example is JavaScript, and has other settings than lib. So only what is wrong outside lib counts.
+// The example is JavaScript, and has other settings than the package. So only what is wrong outside the package counts.
 const example = spawnSync(process.execPath, [...engine, ...newest('example/friends.tsconfig.json'), '--pretty', 'false'], {
   encoding: 'utf8'
 })
-const complaints = (example.stdout + example.stderr).split(/^(?=\S)/m).filter((text) => text !== '' && !text.startsWith('lib/'))
+const complaints = (example.stdout + example.stderr).split(/^(?=\S)/m).filter((text) => text !== '' && !/^(lib|addons)\//.test(text))
 if (complaints.length > 0 || example.status === null) {
   console.error(complaints.join(''))
   process.exit(1)

@@ -14,8 +14,8 @@ type Manifest = { version: string; files: string[]; scripts: Record<string, stri
 export const root = fileURLToPath(new URL('../..', import.meta.url)).replaceAll('\\', '/')
 export const manifest = JSON.parse(readFileSync(`${root}package.json`, 'utf8')) as Manifest
 
-/** The pages under docs/. */
-export const manual = manualPathsIn(root).map(pageOf)
+/** The pages under docs/ and spec/. */
+export const manual = [...manualPathsIn(root), ...readdirSync(`${root}spec`).sort().map((name) => `spec/${name}`)].map(pageOf)
 export const readme = pageOf('README.md')
 export const pages = [
   readme,

@@ -1,5 +1,5 @@
 /**
- * Compares the public API of the installed package with its record in the folder `api`.
+ * Compares the public API of the installed package with its record in the folder `test/api`.
  */
 import { cpSync, readdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
@@ -11,7 +11,7 @@ import { scratchFolder } from '../support/scratch.js'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
 test('has exactly the recorded exports and members in each entry', async (t) => {
-  const [recorded, found, copy] = [join(root, 'api'), scratchFolder(), scratchFolder()]
+  const [recorded, found, copy] = [join(root, 'test/api'), scratchFolder(), scratchFolder()]
   // API Extractor takes each file within node_modules for another package's.
   const installed = openToday()
   for (const name of ['package.json', 'dist/cjs']) cpSync(installed.path(name), join(copy, name), { recursive: true })
@@ -22,6 +22,6 @@ test('has exactly the recorded exports and members in each entry', async (t) => 
   for (const name of readdirSync(recorded)) {
     const [before = [], now = []] = [recorded, found].map((folder) => readFileSync(join(folder, name), 'utf8').split(/\r?\n/))
     const at = (now.length > before.length ? now : before).findIndex((_, i) => now[i] !== before[i])
-    t.equal(now[at], before[at], at === -1 ? name : `api/${name}:${at + 1} differs. If no program breaks, run: npm run api`)
+    t.equal(now[at], before[at], at === -1 ? name : `test/api/${name}:${at + 1} differs. If no program breaks, run: npm run api`)
   }
 })

@@ -45,7 +45,7 @@ test("loads no clients' server with the rooms, and no rooms with the plugin", as
   const unused = {
     'addons/entries/rooms.ts': /client\/server/,
     'addons/rooms/page/index.ts': /client\/server|rooms\/clients/,
-    'addons/entries/secret-stack.ts': /lib\/rooms/
+    'addons/entries/secret-stack.ts': /addons\/rooms/
   }
   for (const [entry, pattern] of Object.entries(unused)) {
     const files = await loadedBy(entry)

@@ -10,20 +10,20 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 
 /** The files of each feature. */
 const features = {
-  rooms: /^lib\/rooms\//,
-  handover: /^lib\/(journal\/tabs\/(lock-handover|tab-activity)|rooms\/page\/start-takeover)\.ts/,
-  packs: /^lib\/journal\/tabs\/(packed-journal|entry-packs)/,
-  kept: /^lib\/node\/browser\/kept\//,
-  takeover: /^lib\/rooms\/page\/takeover-/,
-  encryption: /^lib\/private\//,
-  groups: /^lib\/groups\//,
-  admission: /^lib\/admission\//,
-  pub: /^lib\/admission\/(?!(messages|requests|token)\.ts)/,
-  postgres: /^lib\/postgres\//,
-  records: /^lib\/records\//,
-  signed: /^lib\/(signed\/|protocol\/signed\/kept-follows)/,
-  graph: /^lib\/signed\/(follow-graph|graph-|follow-reach)/,
-  server: /^lib\/(client\/server|rooms\/clients|journal\/file)\//
+  rooms: /^addons\/rooms\//,
+  handover: /^addons\/(journal\/tabs\/(lock-handover|tab-activity)|rooms\/page\/start-takeover)\.ts/,
+  packs: /^addons\/journal\/tabs\/(packed-journal|entry-packs)/,
+  kept: /^addons\/node\/browser\/kept\//,
+  takeover: /^addons\/rooms\/page\/takeover-/,
+  encryption: /^addons\/private\//,
+  groups: /^addons\/groups\//,
+  admission: /^addons\/admission\//,
+  pub: /^addons\/admission\/(?!(messages|requests|token)\.ts)/,
+  postgres: /^addons\/postgres\//,
+  records: /^addons\/records\//,
+  signed: /^(addons\/signed\/|lib\/protocol\/signed\/kept-follows)/,
+  graph: /^addons\/signed\/(follow-graph|graph-|follow-reach)/,
+  server: /^addons\/(client\/server|rooms\/clients|journal\/file)\//
 }
 
 const pages: [names: string, file: string, expected: (keyof typeof features)[]][] = [
@@ -50,7 +50,7 @@ async function filesIn(contents: string): Promise<string[]> {
 
 for (const [names, file, expected] of pages) {
   test(`bundles no other feature when a page imports ${names}`, slow, async (t) => {
-    const files = await filesIn(`export { ${names} } from './lib/${file}.js'`)
+    const files = await filesIn(`export { ${names} } from './addons/${file}.js'`)
     const found = Object.entries(features).filter(([, pattern]) => files.some((file) => pattern.test(file)))
     t.deepEqual(found.map(([feature]) => feature), expected)
   })

@@ -1,8 +1,8 @@
 /**
  * Checks that each limit has a test at its value and one above.
  */
-import { readdirSync, readFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { globSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import test from 'tape'
 import { limits } from '../../lib/base/limits.js'
@@ -13,13 +13,8 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const ofSignedStores = ['livesMax', 'followsMax', 'comparisonsMax']
 
 test('finds a call of edge for each limit in a file limits.test.ts', (t) => {
-  const folders = readdirSync(join(root, 'lib'), { withFileTypes: true })
-    .filter((one) => one.isDirectory() && one.name !== 'entries')
-    .map(({ name }) => join(root, 'test', name))
-  const tested = folders
-    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name)))
-    .filter((file) => basename(file) === 'limits.test.ts')
-    .flatMap((file) => [...readFileSync(file, 'utf8').matchAll(/^edge\(\s*'(\w+)'/gm)].map(([, limit]) => limit))
+  const tested = globSync('test/{lib,addons}/**/limits.test.ts', { cwd: root })
+    .flatMap((file) => [...readFileSync(join(root, file), 'utf8').matchAll(/^edge\(\s*'(\w+)'/gm)].map(([, limit]) => limit))
   t.deepEqual(Object.keys(limits).filter((limit) => !tested.includes(limit) && !ofSignedStores.includes(limit)), [])
   t.end()
 })

@@ -17,7 +17,7 @@ export interface HiddenType {
 
 /** A handle takes its kind as a type argument, but only its protected members use that type. */
 function isKindOfHandle(name: string, file: string): boolean {
-  return name.endsWith('Kind') && file.includes('/lib/protocol/kinds/')
+  return name.endsWith('Kind') && /\/lib\/protocol\/kinds\/|\/addons\/kinds\/.*-kind\.ts$/.test(file)
 }
 
 function isPublic(node: ts.Node): boolean {
@@ -53,8 +53,9 @@ function basesOf(node: ts.Node): ts.Node[] {
   return clause?.types.map(({ expression }) => expression) ?? []
 }
 
-/** `entries` are the source files of the entries. Types from outside `folder` are others' types. */
-export function hiddenTypes(entries: readonly string[], folder: string): HiddenType[] {
+/** `entries` are the source files of the entries. Types from outside `folders` are others' types. */
+export function hiddenTypes(entries: readonly string[], folders: readonly string[]): HiddenType[] {
+  const isOurs = (file: string): boolean => folders.some((folder) => file.startsWith(folder))
   const program = ts.createProgram(entries, {
     types: [],
     noLib: true,
@@ -78,11 +79,11 @@ export function hiddenTypes(entries: readonly string[], folder: string): HiddenT
       if (searched.has(symbol)) return
       searched.add(symbol)
       for (const node of symbol.declarations ?? []) {
-        if (!node.getSourceFile().fileName.startsWith(folder)) continue
+        if (!isOurs(node.getSourceFile().fileName)) continue
         for (const base of symbolsAt(basesOf(node))) search(base, usedBy)
         for (const used of symbolsAt(namesIn(node, canConstruct))) {
           const file = used.declarations?.[0]?.getSourceFile().fileName ?? ''
-          if (used.flags & ts.SymbolFlags.TypeParameter || !file.startsWith(folder)) continue
+          if (used.flags & ts.SymbolFlags.TypeParameter || !isOurs(file)) continue
           if (exported.has(used) || seen.has(used) || isKindOfHandle(used.name, file)) continue
           seen.add(used)
           hidden.push({ name: used.name, file, usedBy, entry })

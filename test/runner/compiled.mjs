@@ -4,7 +4,7 @@
  *
  * A file of the tests or the library still has the `import.meta.url` of its source: what it names stands beside that.
  */
-import { mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { globSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { SourceMap } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
@@ -58,9 +58,7 @@ export async function compile(root, place, tests) {
 /** c8 miscounts a file that has several sources. As an entry, each source gets a file of its own. */
 function measured(root) {
   if (process.env.NODE_V8_COVERAGE === undefined) return []
-  return readdirSync(join(root, 'lib'), { recursive: true }).filter((path) => path.endsWith('.ts')).map((path) =>
-    join('lib', path)
-  )
+  return globSync('{lib,addons}/**/*.ts', { cwd: root })
 }
 
 export function remove(folder) {

@@ -12,9 +12,9 @@ export const root = fileURLToPath(new URL('../..', import.meta.url))
  * These folders need the packed package, or more. They start in this order: tests that mostly wait
  * come first, while others can still use the idle processors.
  */
-const heavyFolders = ['program', 'system', 'release', 'docs']
+const heavyFolders = ['cli', 'system', 'release', 'docs']
 /** The other folders mostly compute, except these: they wait for sockets and files. */
-const systemPaths = /^test\/(adapters|journal|transport|node(?!\/mesh))\//
+const systemPaths = /^test\/(lib\/transport|addons\/(adapters|journal|node(?!\/mesh)))\//
 /** Each process takes up to a gigabyte, and optimizes the library again. Beyond eight cores, more gain little. */
 export const cores = Math.min(availableParallelism(), 8)
 /** Processes that the quick tests share. One more than cores, because tests also wait. */
@@ -22,7 +22,8 @@ const groupsMax = cores + 1
 /** Files whose slow tests share a process. More would leave a processor idle at the end of a run. */
 const groupFilesMax = 6
 
-const folderOf = (file) => file.split('/')[1]
+/** A file's folder below test, such as `sim` or `lib/host`. */
+export const folderOf = (file) => /^test\/((?:lib\/|addons\/)?[^/]+)/.exec(file)?.[1] ?? file
 const textOf = (file) => readFileSync(join(root, file), 'utf8')
 
 export const isHeavy = (file) => heavyFolders.includes(folderOf(file))
@@ -81,7 +82,7 @@ function grouped(files, partOf) {
  * work through the folders in one order, so the results come folder by folder.
  */
 function shared(files, part) {
-  const ordered = files.toSorted((a, b) => (folderOf(b) === 'base') - (folderOf(a) === 'base'))
+  const ordered = files.toSorted((a, b) => b.startsWith('test/lib/') - a.startsWith('test/lib/'))
   const groups = Array.from({ length: groupsMax }, (_, i) => ordered.filter((_, j) => j % groupsMax === i))
   return groups.filter((group) => group.length > 0).map((group) => ({ files: group, part, isShared: true }))
 }

@@ -233,8 +233,8 @@ function buildInto(project: Project): void {
   const compiler = join(root, 'node_modules/typescript-7/bin/tsc')
   for (
     const [config, folder, type] of [
-      ['tsconfig.build.json', 'dist/esm', 'module'],
-      ['tsconfig.cjs.json', 'dist/cjs', 'commonjs']
+      ['scripts/tsconfig.build.json', 'dist/esm', 'module'],
+      ['scripts/tsconfig.cjs.json', 'dist/cjs', 'commonjs']
     ] as const
   ) {
     const checks = type === 'module' ? [] : ['--noCheck']

@@ -193,8 +193,8 @@ test('detects an outdated docs/reference/errors.md, and an undocumented code', s
   t.end()
 })
 
-test('uses every code in lib, and documents exactly the codes that have a cause', (t) => {
-  const paths = ['lib', 'program']
+test('uses every code, and documents exactly the codes that have a cause', (t) => {
+  const paths = ['lib', 'addons', 'cli']
     .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)))
     .filter((path) => path.endsWith('.ts'))
   const source = paths.map((path) => text(path)).join('\n')

@@ -2,7 +2,7 @@
  * Tests that public objects hide their internals from `console.log` and `JSON.stringify`, and work
  * with proxies.
  */
-import { readdirSync, readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { PassThrough } from 'node:stream'
 import { inspect, isDeepStrictEqual } from 'node:util'
 import { MemoryLevel } from 'memory-level'
@@ -154,10 +154,8 @@ test('stops Vue and Alpine from making proxies of hosts and handles', async (t) 
 })
 
 test('has no private fields in public objects, because proxies lack them', (t) => {
-  const lib = new URL('../../../lib/', import.meta.url)
-  const files = readdirSync(lib, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts')).map((file) =>
-    readFileSync(new URL(file, lib), 'utf8')
-  )
+  const root = new URL('../../../', import.meta.url)
+  const files = globSync('{lib,addons}/**/*.ts', { cwd: root }).map((file) => readFileSync(new URL(file, root), 'utf8'))
   const classes = files.flatMap((text) =>
     [...text.matchAll(/^export (?:abstract )?class (\w+).*\s+extends (\w+)/gm)].map(([, name = '', parent = '']) => ({
       name,

@@ -29,7 +29,7 @@ function skipOf({ kind, version }: Run): string | boolean {
 
 function scriptOf({ version, mode }: Run): string | undefined {
   const alias = Object.fromEntries(Object.entries(entries()).map(([name, [path = '']]) => [name, path]))
-  for (const name of ['rooms', 'groups']) alias[`pull-gossip/${name}`] = join(root, 'lib', name, 'page/index.ts')
+  for (const name of ['rooms', 'groups']) alias[`pull-gossip/${name}`] = join(root, 'addons', name, 'page/index.ts')
   for (const name of ['react', 'react-dom']) alias[name] = join(root, folders[version], 'node_modules', name)
   return buildSync({
     entryPoints: [join(root, 'test/system/page/react-page.jsx')],
