@@ -1,5 +1,5 @@
 /**
- * Tests that lib and program keep their layers.
+ * Tests that lib, addons and cli keep their layers.
  *
  * First, small sample sources show that the checker (layers.ts) finds each kind of fault, and
  * accepts code that only looks like one. Then the checker runs on the real sources.
@@ -84,7 +84,7 @@ test('reports an import between two modules of one layer', (t) => {
 })
 
 test('lets the club import only entries, and nothing import the club', (t) => {
-  const from = (path: string) => ({ 'addons/club/page/club.ts': `import '../../${path}.js'`, [`lib/${path}.ts`]: 'export {}' })
+  const from = (path: string) => ({ 'addons/club/page/club.ts': `import '../../${path}.js'`, [`addons/${path}.ts`]: 'export {}' })
   each(t, [], { 'an entry': from('entries/signed') })
   each(t, ['port'], { 'an inner file': from('signed/follow-reach') })
   each(t, ['up'], { 'a node': { 'addons/node/node.ts': "import '../club/page/club.js'", 'addons/club/page/club.ts': 'export {}' } })
@@ -113,6 +113,18 @@ test('reports a file in no layer, a missing file, and an import from outside lib
     'a type of a package': { 'lib/host/store/store.ts': "import type pull from 'pull-stream'\nexport type A = pull.Source<1>" },
     'a test': { 'lib/host/store/store.ts': "import '../../../test/layers.js'" }
   })
+  t.end()
+})
+
+test('reports a file of lib that imports an addon or the CLI', (t) => {
+  const from = (path: string, text: string) => ({ 'lib/transport/a.ts': text, [path]: 'export type B = 1' })
+  each(t, ['outside'], {
+    'a value': from('addons/common/b.ts', "import '../../addons/common/b.js'"),
+    'a type': from('addons/dial/b.ts', "export type { B } from '../../addons/dial/b.js'"),
+    'the CLI': from('cli/b.ts', "import '../../cli/b.js'"),
+    'the main entry': { 'index.ts': "export * from './addons/kinds/b.js'", 'addons/kinds/b.ts': 'export {}' }
+  })
+  each(t, ['layer'], { 'an addon in lib': { 'lib/rooms/a.ts': 'export {}' } })
   t.end()
 })
 
@@ -245,9 +257,9 @@ test('reports groups that go around the port of rooms', (t) => {
 })
 
 test('reports records that go around their port', (t) => {
-  const both = "import '../host/core/b.js'\nexport const a = (store: { core: 1 }) => store.core"
+  const both = "import '../../lib/host/core/b.js'\nexport const a = (store: { core: 1 }) => store.core"
   each(t, ['port'], {
-    'an import': { 'addons/records/a.ts': "import '../protocol/log/b.js'", 'lib/protocol/log/b.ts': '' },
+    'an import': { 'addons/records/a.ts': "import '../../lib/protocol/log/b.js'", 'lib/protocol/log/b.ts': '' },
     'the core of a store': { 'addons/records/presence/a.ts': 'export const a = (store: Record<string, 1>) => store.core' }
   })
   each(t, [], { 'the port': { 'addons/records/port.ts': both, 'lib/host/core/b.ts': '' } })
@@ -278,8 +290,8 @@ test('reports Node code that the main entry imports', (t) => {
   t.end()
 })
 
-test('finds no fault in lib and program', slow, (t) => {
-  const paths = ['lib', 'program']
+test('finds no fault in lib, addons and cli', slow, (t) => {
+  const paths = ['lib', 'addons', 'cli']
     .flatMap((folder) => readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((path) => join(folder, path)))
     .filter((path) => path.endsWith('.ts'))
     .map((path) => path.split(sep).join('/'))

@@ -1,5 +1,5 @@
 /**
- * Tests that ARCHITECTURE.md names only paths that exist, and leaves out no folder of lib.
+ * Tests that ARCHITECTURE.md names only paths that exist, and leaves out no folder of lib or addons.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
@@ -16,15 +16,19 @@ function foldersIn(folder: string): string[] {
 
 test('names only files that exist, by their full path', (t) => {
   const spans = [...map.replace(/^```.*?^```$/gms, '').matchAll(/`([^`]+)`/g)].map(([, span = '']) => span)
-  const paths = spans.filter((span) => /^(lib|program|test)\/|\.tsx?$/.test(span))
+  const paths = spans.filter((span) => /^(lib|addons|cli|test)\/|\.tsx?$/.test(span))
   t.ok(paths.includes('lib/protocol/sync/session.ts'), `${paths.length} paths were found`)
   t.deepEqual(paths.filter((path) => !existsSync(root + path)), [])
   t.end()
 })
 
-test('lists the folders of lib and of the protocol, and no others', (t) => {
-  const listed = [...map.matchAll(/^( {2}| {4})([\w-]+)\/ /gm)]
-    .map(([, indent, name = '']) => indent === '  ' ? `lib/${name}` : `lib/protocol/${name}`)
-  t.deepEqual(listed.sort(), [...foldersIn('lib'), ...foldersIn('lib/protocol')].sort())
+test('lists the folders of lib, the protocol, a session and addons, and no others', (t) => {
+  const above: string[] = []
+  const listed = [...map.matchAll(/^( *)([\w-]+)\/(?: |$)/gm)].map(([, indent = '', name = '']) => {
+    above.splice(indent.length / 2, Infinity, name)
+    return above.join('/')
+  })
+  const folders = ['lib', 'lib/protocol', 'lib/protocol/sync', 'addons'].flatMap(foldersIn)
+  t.deepEqual(listed.sort(), ['lib', 'addons', 'cli', ...folders].sort())
   t.end()
 })
