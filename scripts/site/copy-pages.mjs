@@ -8,7 +8,7 @@ const [root, pages] = ['../../', 'pages/'].map((path) => new URL(path, import.me
 const renamed = { 'README.md': 'index.md', 'docs/README.md': 'docs/index.md', LICENSE: 'LICENSE.md' }
 
 rmSync(pages, { recursive: true, force: true })
-for (const name of ['docs', 'spec', 'README.md', 'SECURITY.md', 'UPGRADING.md', 'CHANGELOG.md', 'LICENSE']) {
+for (const name of ['docs', 'spec', 'README.md', 'SECURITY.md', 'CHANGELOG.md', 'LICENSE']) {
   cpSync(new URL(name, root), new URL(name, pages), { recursive: true })
 }
 for (const [from, to] of Object.entries(renamed)) renameSync(new URL(from, pages), new URL(to, pages))

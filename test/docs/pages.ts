@@ -24,7 +24,6 @@ export const pages = [
     'CONTRIBUTING.md',
     'SECURITY.md',
     'CHANGELOG.md',
-    'UPGRADING.md',
     'bench/README.md',
     'bench/scoreboard.md',
     'example/README.md'

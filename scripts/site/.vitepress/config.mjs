@@ -39,7 +39,7 @@ export default {
     nav: [
       { text: 'Guide', link: '/docs/guide/tcp' },
       { text: 'Troubleshooting', link: '/docs/operations/troubleshooting' },
-      { text: 'Upgrading', link: '/UPGRADING' }
+      { text: 'Upgrading', link: '/CHANGELOG#upgrading' }
     ],
     sidebar
   }
