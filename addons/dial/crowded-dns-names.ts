@@ -44,7 +44,7 @@ export class CrowdedDnsNames {
   }
 
   /** Call this after a target's dial of `uri` was resolved. */
-  reviewName(target: Target, uri: string): void {
+  noteResolved(target: Target, uri: string): void {
     if (target.uris.has(uri) && this.hasManyAddresses(target)) this.#names.add(uri)
   }
 

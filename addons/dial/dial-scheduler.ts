@@ -131,7 +131,7 @@ export class DialScheduler {
   /** See `Dial.resolvedToTry`. */
   resolvedToTry({ target, uri }: DialAttempt, resolvedUris: readonly string[]): readonly string[] {
     target.noteResolved(resolvedUris.length)
-    this.crowded.reviewName(target, uri)
+    this.crowded.noteResolved(target, uri)
     this.#resolved.noteName(uri, resolvedUris, this.crowded.hasManyAddresses(target))
     const wanted = this.crowded.skipsMembers(target, uri) ? this.crowded.withoutMembers(target, resolvedUris) : resolvedUris
     const free = wanted.filter((resolved) => {

@@ -265,7 +265,7 @@ export class Dial<Connection = unknown> {
       const target = known ?? targets.add(host, [], now)
       target.keepByName()
       const link = this.link(host)
-      // Start with the dialled address. If the host has sent a link message, `#review` replaces it
+      // Start with the dialled address. If the host has sent a link message, `#linksChanged` replaces it
       // with the addresses in that message.
       if (link !== null) target.setAdvertised(link.uri === null ? [] : [link.uri])
     } else if (known !== undefined) {
@@ -273,7 +273,7 @@ export class Dial<Connection = unknown> {
     }
     const pair = this.pairs.get(host)
     pair?.resend()
-    if (pair !== undefined) this.#review(pair, null, now)
+    if (pair !== undefined) this.#linksChanged(pair, null, now)
   }
 
   #disconnect(hostOrUri: string, now: number): void {
@@ -282,7 +282,7 @@ export class Dial<Connection = unknown> {
     for (const host of new Set([hostOrUri, ...targets.map((target) => target.host)])) {
       const pair = host === null ? undefined : this.pairs.get(host)
       pair?.close('close')
-      if (pair !== undefined) this.#review(pair, null, now)
+      if (pair !== undefined) this.#linksChanged(pair, null, now)
     }
   }
 
@@ -335,14 +335,14 @@ export class Dial<Connection = unknown> {
     const pair = this.pairs.get(peer.host) ?? new Pair(this, peer.host)
     this.pairs.set(peer.host, pair)
     pair.add(link, now)
-    this.#review(pair, null, now)
+    this.#linksChanged(pair, null, now)
   }
 
   private receive(link: Link, message: LinkMessage, now: number): void {
     const pair = this.#pairOf(link)
     if (pair?.links.has(link) !== true) return
     pair.receive(link, message, now)
-    this.#review(pair, null, now)
+    this.#linksChanged(pair, null, now)
   }
 
   /**
@@ -379,7 +379,7 @@ export class Dial<Connection = unknown> {
     }
     // A visitor cannot come back behind a name, and must not delay the search.
     if (wasChosen && (target !== undefined || !link.isFromVisitor)) this.scheduler.seekSoon(now)
-    if (pair !== undefined) this.#review(pair, error, now)
+    if (pair !== undefined) this.#linksChanged(pair, error, now)
   }
 
   /**
@@ -394,7 +394,7 @@ export class Dial<Connection = unknown> {
   #tick(now: number): void {
     for (const pair of [...this.pairs.values()]) {
       pair.tick(now)
-      this.#review(pair, null, now)
+      this.#linksChanged(pair, null, now)
     }
     this.scheduler.abortOverdue(now)
   }
@@ -407,7 +407,7 @@ export class Dial<Connection = unknown> {
    * Runs after the links to a host have changed. Reports `connected` or `disconnected`, and closes
    * the link if neither end keeps the other. Schedules a dial if a kept host has no link left.
    */
-  #review(pair: Pair, error: Error | null, now: number): void {
+  #linksChanged(pair: Pair, error: Error | null, now: number): void {
     const { host, chosen } = pair
     const target = this.scheduler.targets.kept(host)
     if (target !== undefined && chosen?.message != null) target.setAdvertised(chosen.message.uris)

@@ -299,7 +299,7 @@ export class RoomLog {
   #takeCalls(rows: readonly Row[], isWhole: boolean): void {
     const calls = callsIn(isWhole ? rows : rows.filter(({ isCompaction }) => isCompaction !== true))
     for (const identity of this.#dueCalls.keys()) calls.delete(identity)
-    this.replica.signing?.takeStoredCalls(calls)
+    this.replica.signing?.applyStoredCalls(calls)
   }
 
   /** Only a load ends a follow that another server's list has taken over. */

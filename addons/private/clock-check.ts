@@ -75,9 +75,9 @@ export class ClockCheck {
   review(): void {
     if (this.#count + this.#early.length + this.#hidden.length === 0) return
     const { session } = this
-    if (this.#check()) session.takeRefusals(this.#refusals())
+    if (this.#check()) session.notePeerRefusals(this.#refusals())
     session.replica.listener.acknowledge(session)
-    session.review()
+    session.checkSync()
   }
 
   get #pubNow(): number | null {
@@ -134,7 +134,7 @@ export class ClockCheck {
     const held = peer?.held(author)
     if (peer === null || held?.covers(seq) !== true) return
     peer.refollow((id) => id === author.id)
-    peer.takeEntry(this.hide({ key: author.id, have: held.have, dots: held.ranges() }, write))
+    peer.recordEntry(this.hide({ key: author.id, have: held.have, dots: held.ranges() }, write))
   }
 
   #isReported(): boolean {

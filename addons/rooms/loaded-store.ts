@@ -229,7 +229,7 @@ export class LoadedStore {
   private trustClock(clock: HostClock): void {
     const { clockSetback, writer } = this.core.replica
     clockSetback.watchedSince(clock.steadySince())
-    writer?.aside.review()
+    writer?.aside.removeEnded()
   }
 
   /**

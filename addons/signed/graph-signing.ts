@@ -58,7 +58,7 @@ export class GraphSigning extends StraySigning {
   setWalkDue(isDue: boolean): void {
     if (isDue === this.#isWalkDue) return
     this.#isWalkDue = isDue
-    for (const session of [...this.replica.sessions]) session.review()
+    for (const session of [...this.replica.sessions]) session.checkSync()
   }
 
   watchStrays(listener: (identity: Identity) => void): void {

@@ -239,9 +239,9 @@ export class Signed implements SignedPart {
   open(replica: Replica, { random }: CoreOptions): Signing {
     const { identity, cryptography, follows, calls, device } = this
     const nonce = (): string => hexOf(nonceDigits, random)
-    const takeCall: SigningOptions['takeCall'] = (other, isFollowed, isStored) =>
+    const applyCall: SigningOptions['applyCall'] = (other, isFollowed, isStored) =>
       this.set(other, isFollowed, () => (isStored ? calls.noteStored(other, isFollowed) : calls.note(other, isFollowed)))
-    return this.signingOf(replica, { identity, cryptography, follows, calls, takeCall, takesDevice: device === undefined, nonce })
+    return this.signingOf(replica, { identity, cryptography, follows, calls, applyCall, takesDevice: device === undefined, nonce })
   }
 
   /** @internal */

@@ -66,14 +66,14 @@ function ofType<Type extends Piece['type']>(pieces: readonly Piece[], type: Type
 }
 
 /** Takes so many rows of a table, and returns their block. All earlier blocks must be full. */
-function takeBlock<B extends Block>(table: { take(): number; blocks: B[] }, used: number): B {
-  table.take()
+function allocateBlock<B extends Block>(table: { allocate(): number; blocks: B[] }, used: number): B {
+  table.allocate()
   const block = table.blocks.at(-1) as B
   if (used === 1) return block
   // The table takes the last row itself, and so notices if the block is full.
   while (block.capacity < used) block.grow()
   block.used = used - 1
-  table.take()
+  table.allocate()
   return block
 }
 
@@ -84,7 +84,7 @@ function sized<Item>(column: Item[] | null, { capacity }: CellBlock | NameBlock)
 }
 
 function loadCells(log: Log, piece: CellsPiece, authors: readonly Author[]): void {
-  const block = takeBlock(log.names.cells, piece.used)
+  const block = allocateBlock(log.names.cells, piece.used)
   block.author = authors[piece.author] as Author
   block.authors = sized(piece.authors?.map((index) => authors[index] as Author) ?? null, block)
   block.seq = piece.seq
@@ -114,7 +114,7 @@ function loadNames(names: Names, pieces: readonly NamesPiece[], { groups, hasSer
   for (const group of groups) names.groups.set(group.kind, group)
   names.hasServerName = hasServerName
   for (const piece of pieces) {
-    const block = takeBlock(names, piece.used)
+    const block = allocateBlock(names, piece.used)
     block.texts.packed = piece.packed
     block.texts.starts = piece.starts
     block.group = groups[piece.group] as Group

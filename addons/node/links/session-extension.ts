@@ -73,7 +73,7 @@ export class LinkSessionExtension implements Extension {
     this.links.handle({ type: 'hello', link: this.link, peer })
   }
 
-  take(message: Extract<Parsed, { type: 'packet' | 'link' }>): void {
+  receive(message: Extract<Parsed, { type: 'packet' | 'link' }>): void {
     if (message.type !== 'packet') {
       const { choice, keeps, uris } = message
       return this.links.receive(this.link, { choice, keeps, uris })

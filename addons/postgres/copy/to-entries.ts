@@ -71,7 +71,7 @@ function vectorOf(rows: readonly Row[]): Claim[] {
     const held = vector.get(author) ?? new SeqSet()
     vector.set(author, held)
     held.raise(have)
-    for (const [from, to] of ranges) held.take(from, to, Infinity)
+    for (const [from, to] of ranges) held.addRange(from, to, Infinity)
   }
   return [...vector].map(([author, held]) => [author, held.have, held.ranges()])
 }

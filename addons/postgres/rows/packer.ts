@@ -142,7 +142,7 @@ export class RowPacker {
       if (held.missing(covered) === 0) continue
       claims.push([id, held.have, held.ranges()])
       covered.raise(held.have)
-      for (const [from, to] of held.ranges()) covered.take(from, to, Infinity)
+      for (const [from, to] of held.ranges()) covered.addRange(from, to, Infinity)
     }
     return claims
   }

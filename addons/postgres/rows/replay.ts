@@ -158,9 +158,9 @@ export class RowReplay {
     const author = replica.log.author(id)
     if (author === undefined || stored.unfollowed.has(id) || replica.signing?.wants(id) === false) return
     for (const [from, to] of [[1, have] as const, ...ranges]) {
-      stored.heldOf(author).take(from, to, Infinity)
+      stored.heldOf(author).addRange(from, to, Infinity)
       if (author === replica.own) continue
-      const hasMoved = author.held.take(from, to, replica.limits.rangesMax)
+      const hasMoved = author.held.addRange(from, to, replica.limits.rangesMax)
       if (hasMoved) replica.moved(author)
     }
     author.held.seeAll()

@@ -92,8 +92,8 @@ export class ContentSums implements LogChecksums {
     return this.#added.get(base) ?? this.#builtIn
   }
 
-  take(change: Change): void {
-    if (change.arrival <= this.#counted) this.of(change.name.kind)?.take(change, false)
+  subtract(change: Change): void {
+    if (change.arrival <= this.#counted) this.of(change.name.kind)?.subtract(change, false)
   }
 
   empty(name: Name): void {

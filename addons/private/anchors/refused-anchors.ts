@@ -15,6 +15,6 @@ export function withoutAnchors(session: Session, refused: ReadonlyMap<string, nu
     return sum + author.held.missing(held, seq) - author.held.missing(held, last)
   }, 0)
   if (peer.lag > lag) return refused
-  for (const { author, seq } of anchors) peer.takeEntry({ key: author.id, have: seq, dots: [] })
+  for (const { author, seq } of anchors) peer.recordEntry({ key: author.id, have: seq, dots: [] })
   return new Map()
 }

@@ -63,7 +63,7 @@ export class RepairExchange {
     this.#differs = differences.length > 0
     if (!this.#differs) this.#hasTriedExpiring = false
     else if (!this.isUnderWay && differences.some(({ residue }) => !this.#tried.has(residue))) this.#repair(differences)
-    if (differed || this.#differs) this.session.review()
+    if (differed || this.#differs) this.session.checkSync()
   }
 
   /** Call when anchors have matched, so that the same difference would be a new one. */

@@ -87,6 +87,6 @@ export class TopicChannel {
     if (this.#isClosed) return
     this.#isClosed = true
     this.#delivery.remove(this.reader)
-    this.events.review()
+    this.events.resumeEmitters()
   }
 }

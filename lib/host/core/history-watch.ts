@@ -39,7 +39,7 @@ export class HistoryWatch {
   constructor(private readonly replica: Replica, private readonly onFilling: (filling: Filling) => void) {
     const { cellsMax, bytesMax, authorBytesMax, authorsMax } = replica.limits
     const leastBytes = Math.min(bytesMax, authorBytesMax, cellBytes * Math.min(cellsMax, authorsMax))
-    replica.quota.watchGrowth(leastBytes / steps / 4, () => replica.soon(() => this.#review()))
+    replica.quota.watchGrowth(leastBytes / steps / 4, () => replica.soon(() => this.#reportIfFilling()))
   }
 
   /** Takes over the `reportedSteps` of an earlier core on the same journal, so that no alarm repeats. */
@@ -69,7 +69,7 @@ export class HistoryWatch {
     return fullest
   }
 
-  #review(): void {
+  #reportIfFilling(): void {
     const { filling } = this
     if (filling !== null) this.report(filling, filling.history)
   }

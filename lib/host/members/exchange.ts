@@ -99,7 +99,7 @@ export class MemberExchange {
     return isKnown ? [host, count, ageMs] : [host, count, ageMs, state, [...uris]]
   }
 
-  /** Decodes the rows of a message. `take` passes them to the list. */
+  /** Decodes the rows of a message. `passToList` passes them to the list. */
   receive(rows: readonly MemberRow[], now: number): void {
     for (const [host, count, ageMs, named, given] of rows) {
       const before = this.heard.get(host)
@@ -116,7 +116,7 @@ export class MemberExchange {
   }
 
   /** Passes the received entries to the list. Those for which it has no space keep waiting. */
-  take(now: number): void {
+  passToList(now: number): void {
     for (const [host, entry] of this.#untaken) if (this.list.learn(entry, now)) this.#untaken.delete(host)
   }
 

@@ -113,7 +113,7 @@ export class Membership implements MemberDoubts {
 
   /** Applies the entries that a link has received. */
   received(link: MemberLink): void {
-    this.#take(link, this.core.time.now())
+    this.#passToList(link, this.core.time.now())
     this.#heard.add(hostOf(link.session))
     this.updateSoon()
   }
@@ -210,11 +210,11 @@ export class Membership implements MemberDoubts {
 
   /** Notes whether a link is in sync, and passes its entries or its loss to the list. */
   #reviewLink(link: MemberLink, now: number): void {
-    link.review()
+    link.startOrEndExchange()
     const isLost = link.takeLoss()
     if (link.isInSync) this.#inSync.add(link.session)
     else this.#inSync.delete(link.session)
-    if (link.isResponsive) this.#take(link, now)
+    if (link.isResponsive) this.#passToList(link, now)
     else if (isLost) this.#lose(link, now)
   }
 
@@ -230,9 +230,9 @@ export class Membership implements MemberDoubts {
     return this.#linksWith(host).some((link) => link.isResponsive && link.exchange !== null)
   }
 
-  #take(link: MemberLink, now: number): void {
+  #passToList(link: MemberLink, now: number): void {
     if (link.exchange?.isTaken !== false || !link.canTake) return
-    link.exchange.take(now)
+    link.exchange.passToList(now)
     if (!link.exchange.isTaken) this.node?.onFull()
   }
 

@@ -101,7 +101,7 @@ export class CellChecksums {
   }
 
   /** Subtracts a counted cell, and also its value if `hasValue` is true. */
-  take(change: Change, hasValue: boolean): void {
+  subtract(change: Change, hasValue: boolean): void {
     this.count(change.name, this.cell(change, hasValue), -1)
   }
 

@@ -41,7 +41,7 @@ export class ReorderWait {
   constructor(private readonly onEnd: () => void) {}
 
   /** Call when a session has brought an event. `before` was its author's latest one in the topic. */
-  take(event: Change, before: Change | undefined, topic: Topic, from: Session): void {
+  noteArrival(event: Change, before: Change | undefined, topic: Topic, from: Session): void {
     const { author, seq } = event
     const wait = this.#waits.get(author)
     if (wait !== undefined && seq < wait.before) return this.#prolong(from.heartbeat.heardAt)

@@ -32,7 +32,7 @@ export class ReturnedWrites {
    * After any other change, the writes that the sender does not share have moved to a new author.
    * The caller can then accept the change.
    */
-  take(change: Incoming): boolean {
+  checkReceived(change: Incoming): boolean {
     const { writes, writes: { author, since } } = this
     const { seq, timeline: theirs = null } = change
     const shared = sharedBy(author.timeline, theirs, since)

@@ -84,7 +84,7 @@ export class DigestComparison {
   #roundAt: number | null = null
   #stating: Stated[] = []
   /** The first digests are nearly always equal, which one symbol shows. */
-  private readonly sketch: Sketch<Stated> = new Sketch(this.session, 1, (result) => this.#takeCompared(result))
+  private readonly sketch: Sketch<Stated> = new Sketch(this.session, 1, (result) => this.#applyComparison(result))
   readonly #asking: [id: string, above: Seq][] = []
   /** The rounds whose digests wait in `#stating` for their sketch. */
   #gatheredRounds = 0
@@ -136,19 +136,19 @@ export class DigestComparison {
    *
    * @throws GossipError `ERR_FRAME` for symbols that are not due.
    */
-  take({ digests, sums, tally }: AuthorDigests): void {
-    this.#takeAll(Object.entries(digests))
+  receive({ digests, sums, tally }: AuthorDigests): void {
+    this.#recordAll(Object.entries(digests))
     if (sums === undefined) return
     must(this.#usesSketch, 'sums')
-    this.sketch.take({ sums, tally })
+    this.sketch.receive({ sums, tally })
   }
 
-  #takeCompared({ equal, differing }: Outcome<Stated>): void {
+  #applyComparison({ equal, differing }: Outcome<Stated>): void {
     this.#stating = differing
-    this.#takeAll(equal)
+    this.#recordAll(equal)
   }
 
-  #takeAll(digests: readonly Stated[]): void {
+  #recordAll(digests: readonly Stated[]): void {
     const { log } = this.session.replica
     for (const [key, digest] of digests) {
       const markAt = log.author(key) === undefined ? key.lastIndexOf(lastingMark) : -1
@@ -156,7 +156,7 @@ export class DigestComparison {
       if (author === undefined) continue
       const compared = this.#comparedOf(author)
       if (markAt < 0) compared.whole.theirs = digest
-      else this.#takeLasting(compared, Number(key.slice(markAt + lastingMark.length) || Infinity), digest)
+      else this.#recordLasting(compared, Number(key.slice(markAt + lastingMark.length) || Infinity), digest)
       this.watch(author)
     }
   }
@@ -199,7 +199,7 @@ export class DigestComparison {
   }
 
   /** The later horizon wins. If the peer's clock is far ahead, only cells that never expire are compared. */
-  #takeLasting(compared: Compared, horizon: number, digest: string): void {
+  #recordLasting(compared: Compared, horizon: number, digest: string): void {
     const { clock, limits: { skewMsMax } } = this.session.replica
     const isUsable = horizon % horizonStepMs === 0 && horizon <= clock() + skewMsMax + this.#horizonSpanMs
     this.raiseHorizon(compared, isUsable ? horizon : Infinity)

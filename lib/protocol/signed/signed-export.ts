@@ -36,12 +36,12 @@ export class SignedExport {
   }
 
   /** Applies the field `calls` of a header. This store's own calls are newer, and so they win. */
-  async takeCalls(field: unknown): Promise<void> {
+  async applyCalls(field: unknown): Promise<void> {
     const { identity, calls, cryptography, hasGraph } = this.options
     const [some, signature] = Array.isArray(field) ? field as unknown[] : []
     if (hasGraph === true || !isSignature(signature)) return
     if (!await new Promise((resolve) => cryptography.verify(identity, this.#textOf(some), signature, resolve))) return
-    for (const [other, isFollowed] of some as Call[]) if (!calls.all.has(other)) this.options.takeCall(other, isFollowed, false)
+    for (const [other, isFollowed] of some as Call[]) if (!calls.all.has(other)) this.options.applyCall(other, isFollowed, false)
   }
 
   #textOf(calls: unknown): string {

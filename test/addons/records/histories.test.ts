@@ -44,7 +44,7 @@ test('shows exactly the unexpired rows of a long list when the clock jumps both 
 })
 
 testOnce('finds the planted bug that a corrected clock reports only the names that a sweep has seen expired', slow, async (t) => {
-  const replace = replacerOf({ review: method(Lifetimes, (it) => it.reviewEnded) })
+  const replace = replacerOf({ review: method(Lifetimes, (it) => it.recheckEnded) })
   t.teardown(plant([replace('review', (real) =>
     function(_from, to) {
       real.call(this, to, to)

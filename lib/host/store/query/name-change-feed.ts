@@ -16,7 +16,7 @@ const touchedMax = 128
 
 export interface NameReader {
   /** Takes a name that may have changed. It must not write, and must not call listeners of users. */
-  take(name: Name): void
+  nameChanged(name: Name): void
 }
 
 export class NameChangeFeed implements LogWatcher {
@@ -60,7 +60,7 @@ export class NameChangeFeed implements LogWatcher {
     this.#touched = []
     for (const one of touched) {
       const name = isMarkerKind(one.kind) ? one.twin : one
-      if (name !== undefined) { for (const reader of this.#readers) reader.take(name) }
+      if (name !== undefined) { for (const reader of this.#readers) reader.nameChanged(name) }
     }
   }
 

@@ -137,7 +137,7 @@ export class Backlog {
   }
 
   /** Notes changes that the peer has got from other hosts, and leaves their writers to those hosts for now. */
-  takeGot(entries: readonly VectorEntry[] | undefined): void {
+  noteGotElsewhere(entries: readonly VectorEntry[] | undefined): void {
     const { peer, replica: { cautions, own } } = this.session
     if (entries === undefined || peer === null) return
     if (this.#catchUp.size > 0 && !cautions.sendsOwnLast) this.#order ??= new SharedOrder(this.#catchUp.keys(), own.id)
@@ -150,7 +150,7 @@ export class Backlog {
       for (const lack of [this.#catchUp.get(author), this.asked.get(author)]) {
         if (lack === undefined) continue
         lack.got ??= new SeqSet()
-        for (const [from, to] of entry.dots) lack.got.take(from, to, Math.min(author.series.size, gotRangesMax))
+        for (const [from, to] of entry.dots) lack.got.addRange(from, to, Math.min(author.series.size, gotRangesMax))
       }
     }
   }
@@ -249,7 +249,7 @@ export class Backlog {
   /** Sends the held-back changes that the peer still lacks. A full claim follows. */
   release(): void {
     if (this.heldBack.isEmpty) return
-    this.heldBack.take('released')
+    this.heldBack.transition('released')
     this.rewind()
   }
 

@@ -1,6 +1,6 @@
 /**
  * Tells a peer which changes of its catch-up have come from other peers, in the field `got` of a `have`.
- * The peer skips those, and turns to other authors (`Backlog.takeGot`).
+ * The peer skips those, and turns to other authors (`Backlog.noteGotElsewhere`).
  *
  * The version vector cannot do that. It forgets all but its highest ranges, and each overwritten
  * change leaves a gap. It also lists what a peer has merely claimed, perhaps falsely.

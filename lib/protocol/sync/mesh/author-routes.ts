@@ -131,7 +131,7 @@ export class AuthorRoutes {
   }
 
   /** Asks a peer for the changes that it has stated, if they are overdue. Returns when to look again. */
-  review(session: Session, now: number): number {
+  requestOverdue(session: Session, now: number): number {
     const ahead = this.#exchanges.get(session)?.ahead
     if (ahead === undefined || ahead.size === 0) return Infinity
     let nextAt = Infinity

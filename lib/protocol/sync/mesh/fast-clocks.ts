@@ -76,7 +76,7 @@ export class FastClocks {
   }
 
   /** Takes a peer's field `expired`. Call it before the claim of the same `have`. */
-  take(session: Session, until: number): void {
+  noteExpired(session: Session, until: number): void {
     const known = this.#peers.get(session)
     if (known !== undefined) known.until = Math.max(known.until, until)
     else if (until > this.replica.clock()) {
@@ -90,7 +90,7 @@ export class FastClocks {
   }
 
   /** Call at each ping. A peer is fast until `skewMsMax` after all that it has dropped has expired here too. */
-  review(session: Session): void {
+  forgetIfCaughtUp(session: Session): void {
     const peer = this.#peers.get(session)
     const { clock, limits, sessions } = this.replica
     if (peer === undefined || clock() < peer.until + limits.skewMsMax) return

@@ -103,7 +103,7 @@ export class HeldBackChanges {
   }
 
   /** Moves to the next state. */
-  take(event: HoldEvent): void {
+  transition(event: HoldEvent): void {
     this.state = transitions[this.state][event] ?? this.state
     if (event === 'released' || event === 'claimed') this.schedule?.restart()
   }
@@ -128,7 +128,7 @@ export class HeldBackChanges {
   /** Holds back an author's changes from now on. With `canDefer`, that also applies while a claim is due. */
   start(author: Author, canDefer: boolean): void {
     this.authors.add(author)
-    this.take(canDefer && this.canPeerAsk ? 'defer' : 'hold')
+    this.transition(canDefer && this.canPeerAsk ? 'defer' : 'hold')
   }
 
   /** Holds back no further changes of an author. Returns whether that leaves some to be sent. */
@@ -190,7 +190,7 @@ export class HeldBackChanges {
       for (const [author, seq] of seqs) if ((peer.held(author)?.have ?? 0) >= seq) seqs.delete(author)
     }
     this.generations = generations.filter(({ seqs }) => seqs.size > 0)
-    const received = progress.review(this.generations, peer, heardAt)
+    const received = progress.countReceivedGroups(this.generations, peer, heardAt)
     for (const generation of this.generations.slice(0, received)) generation.bytes = 0
     if (oldest.seqs.size > 0) return
     // The peer collects its acknowledgements for up to half of `heldMs`.

@@ -36,7 +36,7 @@ export class PeerProgress {
    * Call at each vector of the peer, with the held-back changes in groups, the oldest first. Returns how many
    * of those groups the peer has received, although it may lack a claim to acknowledge them.
    */
-  review(groups: readonly Group[], peer: Peer, now: number): number {
+  countReceivedGroups(groups: readonly Group[], peer: Peer, now: number): number {
     const found: Seqs = new Map()
     const receivedOf = (author: Author): Seq => {
       const seq = found.get(author) ?? this.#receivedTo(author, peer.held(author))

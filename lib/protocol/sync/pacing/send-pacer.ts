@@ -105,7 +105,7 @@ export class SendPacer {
   }
 
   /** Call whenever changes wait for a pause. Shortens the pause if they cannot wait that long. */
-  review(now: number): void {
+  shortenIfUrgent(now: number): void {
     this.#urgent ??= new UrgentChanges(this.session)
     this.pause?.endBy(now + this.#urgent.check())
   }

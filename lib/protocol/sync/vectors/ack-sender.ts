@@ -65,7 +65,7 @@ export class AckSender {
   readonly impliedClaim: ImpliedClaim = new ImpliedClaim(this.session)
   readonly partialClaims: PartialClaims = new PartialClaims(this.session)
   readonly receipts: Receipts = new Receipts(this.session)
-  readonly sketch: Sketch<EntrySnapshot> = new Sketch(this.session, fewSymbols, (result) => this.takeCompared(result))
+  readonly sketch: Sketch<EntrySnapshot> = new Sketch(this.session, fewSymbols, (result) => this.applyComparison(result))
   readonly #otherSources: OtherSources = new OtherSources(this.session)
   readonly #gauge: GaugeSender = new GaugeSender(this.session)
   /** Authors whose id was sent in this session, by number. Later messages of both ends name them only by that. */
@@ -108,7 +108,7 @@ export class AckSender {
   #beginSketch(): void {
     const { own, cautions } = this.session.replica
     const entries: EntrySnapshot[] = []
-    for (const entry of this.#takeDue(0, Infinity)) {
+    for (const entry of this.#collectDue(0, Infinity)) {
       if (cautions.sketchesOwn || entry.author.host !== own.host) entries.push(entry)
       else this.#restated.add(entry.author)
     }
@@ -120,19 +120,19 @@ export class AckSender {
    *
    * @throws GossipError `ERR_FRAME` unless it has symbols exactly if they are due.
    */
-  takeSketched(sketched: Sketched | undefined): void {
+  receiveSketched(sketched: Sketched | undefined): void {
     must(this.sketch.isWaiting === (sketched !== undefined), 'a.sums')
-    if (sketched !== undefined) this.sketch.take(sketched)
+    if (sketched !== undefined) this.sketch.receive(sketched)
   }
 
   /**
    * Takes the equal entries as the peer's. The rest of the first vector has the differing authors,
    * and those that have changed since the sketch began.
    */
-  private takeCompared({ equal, differing, isEqual }: Compared<EntrySnapshot>): void {
+  private applyComparison({ equal, differing, isEqual }: Compared<EntrySnapshot>): void {
     const { session, session: { peer } } = this
     if (peer === null) return
-    for (const { author, have, ranges } of equal) peer.takeEntry({ key: author.id, have, dots: ranges })
+    for (const { author, have, ranges } of equal) peer.recordEntry({ key: author.id, have, dots: ranges })
     for (const { author } of differing) this.#restated.add(author)
     if (!isEqual || session.serving) return
     session.sender.backlog.startFrom(peer.vector)
@@ -142,7 +142,7 @@ export class AckSender {
   /** Schedules a claim, even if the vector has not changed. */
   oweClaim(): void {
     this.partialClaims.abandonRound()
-    this.session.sender.backlog.heldBack.take('claimOwed')
+    this.session.sender.backlog.heldBack.transition('claimOwed')
   }
 
   /** Schedules a `have`, which claims only if nothing is held back. */
@@ -271,7 +271,7 @@ export class AckSender {
     if (!drained && this.noted?.isOver === true) return this.#claimNoted(this.noted)
     if (!drained && this.partialClaims.isRoundOver) return this.#claimRound()
     const claimsSome = !drained && sender.isServed && !this.#isFullVectorDue
-    if (this.queue.length === 0) this.queue = this.#takeDue(claimsSome ? this.#claimedSomeMoves : this.#reportedMoves)
+    if (this.queue.length === 0) this.queue = this.#collectDue(claimsSome ? this.#claimedSomeMoves : this.#reportedMoves)
     const entries = this.queue.splice(0, this.#isFullVectorDue ? countFitting(this.queue, replica.limits) : entriesMax)
     if (claimsSome) {
       this.#claimedSomeMoves = this.#reportedMoves
@@ -289,7 +289,7 @@ export class AckSender {
     }
     if (!drained || this.#restated.size > 0) return have
     // Only a full claim answers the peer's request. A full pass may have begun before the request.
-    sender.backlog.heldBack.take('claimed')
+    sender.backlog.heldBack.transition('claimed')
     this.impliedClaim.claimed(this.#reportedMoves)
     this.claim(this.#reportedMoves)
     have[this.session.withholds ? 'p' : 'y'] = true
@@ -338,7 +338,7 @@ export class AckSender {
   }
 
   /** Returns the entries that have changed since `moves`, and those that a distance belongs to. */
-  #takeDue(moves: number, rangesEach = rangesMax): EntrySnapshot[] {
+  #collectDue(moves: number, rangesEach = rangesMax): EntrySnapshot[] {
     const { isJournaledOnly, peer, replica: { log, writer } } = this.session
     const { receipts, routeRequests: { numbers: distances } } = this
     const owed = receipts.takeOwed(moves)

@@ -24,7 +24,7 @@ export function renewRangeCheck(session: Session): void {
 }
 
 /** Call it when the peer has reported all refusals of the changes before the ping `echoedTo`. */
-export function reviewRangeCheck({ peer, serving, sender, refusedByPeer }: Session, echoedTo: number): void {
+export function continueRangeCheck({ peer, serving, sender, refusedByPeer }: Session, echoedTo: number): void {
   if (peer === null || !serving) return
   if (peer.rangeCheck === 'due' && !sender.ackSender.ackRequest.isFirstAnsweredBy(echoedTo)) return
   peer.setRangeCheck(refusedByPeer.size > 0 ? 'refusing' : 'passed')

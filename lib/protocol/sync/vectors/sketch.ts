@@ -80,7 +80,7 @@ export class Sketch<Item> {
   }
 
   /** @throws GossipError `ERR_FRAME` for symbols that are cut or not due, or a wrong or missing tally. */
-  take({ sums, tally }: Sketched): void {
+  receive({ sums, tally }: Sketched): void {
     const dueDigits = this.size * symbolDigits - this.#theirSums.length
     must(sums !== '' && sums.length % symbolDigits === 0 && sums.length <= dueDigits, 'sums')
     must(tally === undefined || tally.length === 1 + tallyBits, 'tally')

@@ -316,15 +316,15 @@ testOnce('counts values when a host is idle, not while changes flow', slow, (t) 
   for (let i = 0; i < 100; i += 1) a.store.counter(`calls-${i}`).increment()
   let hashed = 0
   for (const digest of audits?.byFeature.values() ?? []) {
-    const { embody, take } = digest
+    const { embody, subtract } = digest
     Object.assign(digest, {
       embody: (change: Change) => {
         hashed += 1
         embody.call(digest, change)
       },
-      take: (change: Change, embodied: boolean) => {
+      subtract: (change: Change, embodied: boolean) => {
         hashed += Number(embodied)
-        take.call(digest, change, embodied)
+        subtract.call(digest, change, embodied)
       }
     })
   }

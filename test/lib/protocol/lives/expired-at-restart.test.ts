@@ -14,7 +14,7 @@ const hour = 3_600_000
 
 const replace = replacerOf({
   'whether an expired change is withheld': method(WithheldChanges, (it) => it.withhold),
-  'when withheld changes are sent': method(WithheldChanges, (it) => it.review)
+  'when withheld changes are sent': method(WithheldChanges, (it) => it.resendIfLiveAgain)
 })
 
 /** A phone whose journal has a count of the server, which lasts an hour. */

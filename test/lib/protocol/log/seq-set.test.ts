@@ -17,10 +17,10 @@ class Model {
 
   note(seq: number, rangesMax: number): boolean {
     this.seen = Math.max(this.seen, seq)
-    return this.take(seq, seq, rangesMax)
+    return this.addRange(seq, seq, rangesMax)
   }
 
-  take(from: number, to: number, rangesMax: number): boolean {
+  addRange(from: number, to: number, rangesMax: number): boolean {
     const before = this.seqs.size
     for (let seq = from; seq <= to; seq += 1) this.seqs.add(seq)
     const news = this.seqs.size > before
@@ -30,7 +30,7 @@ class Model {
   }
 
   raise(have: number): boolean {
-    return this.take(1, have, Infinity)
+    return this.addRange(1, have, Infinity)
   }
 
   get have(): number {
@@ -68,7 +68,7 @@ const rangesMax = fc.constantFrom(1, 2, 3, 5, 32)
 /** Applies one step to the `SeqSet` and to the model; both must return the same result. */
 function act(one: SeqSet | Model, { act, from, size }: Step, max: number): boolean {
   if (act === 'note') return one.note(from, max)
-  return act === 'take' ? one.take(from, from + size, max) : one.raise(Math.ceil(from / 3))
+  return act === 'take' ? one.addRange(from, from + size, max) : one.raise(Math.ceil(from / 3))
 }
 
 function made(list: Step[], max: number): { held: SeqSet; model: Model } {
@@ -170,7 +170,7 @@ test('matches a plain set when it has thousands of ranges', slow, async (t) => {
         for (let i = 0; i < 2_000 / (1 + sizeMax); i += 1) {
           const from = chance.whole(1, top - sizeMax)
           const to = from + chance.whole(0, sizeMax)
-          if (held.take(from, to, Infinity) !== model.take(from, to, Infinity)) return false
+          if (held.addRange(from, to, Infinity) !== model.addRange(from, to, Infinity)) return false
         }
         const [have, cut] = [chance.whole(0, 300 * round), chance.whole(0, top)]
         if (held.raise(have) !== model.raise(have)) return false
@@ -204,7 +204,7 @@ test('shortens a long claim to ranges that have the same effect', async (t) => {
       const after = (ranges: [number, number][]): unknown => {
         const copy = held.copy()
         copy.raise(Math.min(claim.have, held.seen))
-        for (const [from, to] of ranges.reverse()) if (from <= held.seen) copy.take(from, Math.min(to, held.seen), max)
+        for (const [from, to] of ranges.reverse()) if (from <= held.seen) copy.addRange(from, Math.min(to, held.seen), max)
         return [copy.have, copy.ranges()]
       }
       return same(after(claim.rangesFor(held, max)), after(claim.ranges()))
@@ -247,7 +247,7 @@ test('raises the prefix through all adjacent ranges when a seq closes the gap', 
 test('counts only received seqs as seen, not claims or ranges', (t) => {
   const held = new SeqSet()
   held.raise(7)
-  held.take(9, 12, 32)
+  held.addRange(9, 12, 32)
   t.equal(held.seen, 0)
   held.note(2, 32)
   t.equal(held.seen, 2)
