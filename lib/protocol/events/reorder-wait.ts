@@ -45,7 +45,7 @@ export class ReorderWait {
     const { author, seq } = event
     const wait = this.#waits.get(author)
     if (wait !== undefined && seq < wait.before) return this.#prolong(from.heartbeat.heardAt)
-    if (this.skips(event, before, topic, from)) {
+    if (this.#skips(event, before, topic, from)) {
       this.#waits.set(author, { after: before?.seq ?? 0, claims: new Map(), ...wait, before: seq })
       if (wait === undefined) this.#prolong(from.heartbeat.heardAt)
     }
@@ -118,7 +118,7 @@ export class ReorderWait {
    * If no earlier number is known, those events have mostly expired long ago. Then only a new
    * session is suspect, so that the first event after a quiet time is not delayed.
    */
-  private skips({ author, seq, part, name }: Change, before: Change | undefined, topic: Topic, from: Session): boolean {
+  #skips({ author, seq, part, name }: Change, before: Change | undefined, topic: Topic, from: Session): boolean {
     if (seq <= author.held.have) return false
     const isSameTopic = before !== undefined && (topic.name !== null || topicOf(before.name.text) === topicOf(name.text))
     const read = topic.progress.get(author.id)?.number ?? null

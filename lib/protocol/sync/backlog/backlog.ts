@@ -92,7 +92,7 @@ export class Backlog {
    * The last full pass, which is kept until the cursor reaches the end of the log. The cursor skips
    * the changes that this pass has sent, because their copies would cause the next pass.
    */
-  private lastPass: FullPass | null = null
+  #lastPass: FullPass | null = null
   /**
    * The authors of the catch-up (`#catchUp`), and those that the peer has requested since it began
    * (`asked`). They are separate, because a request may cover less than the catch-up still owes.
@@ -123,7 +123,7 @@ export class Backlog {
   startFrom(vector: ReadonlyMap<Author, SeqSet>): void {
     this.cursor = this.log.end
     this.#setPass(null)
-    this.lastPass = null
+    this.#lastPass = null
     this.#catchUp.clear()
     for (const author of authorsInOrder(this.session)) {
       if (this.session.peer?.wants(author) !== false) this.#serve(this.#catchUp, author, vector.get(author)?.have ?? 0, null)
@@ -230,7 +230,7 @@ export class Backlog {
   }
 
   #setPass(pass: FullPass | null): void {
-    this.lastPass = this.pass ?? this.lastPass
+    this.#lastPass = this.pass ?? this.#lastPass
     this.pass = pass
     this.session.replica.sessions.setPass(this.session, pass)
   }
@@ -354,7 +354,7 @@ export class Backlog {
   #wasSent(change: Change): boolean {
     const { to, authors } = this.#released
     if (this.cursor < to && change.arrival <= to && !authors.has(change.author)) return true
-    return this.lastPass !== null && this.lastPass.hasServed(change)
+    return this.#lastPass !== null && this.#lastPass.hasServed(change)
   }
 
   /** Counts a change or name that need not be sent. Returns false if the backlog must rest. */
@@ -387,7 +387,7 @@ export class Backlog {
     })
     if (!ended) return
     this.cursor = this.log.end
-    this.lastPass = null
+    this.#lastPass = null
     this.heldBack.drained()
   }
 
