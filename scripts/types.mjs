@@ -19,7 +19,9 @@ for (const args of [...projects.map(newest), ['scripts/oldest.mjs']]) {
 const example = spawnSync(process.execPath, [...engine, ...newest('example/friends.tsconfig.json'), '--pretty', 'false'], {
   encoding: 'utf8'
 })
-const complaints = (example.stdout + example.stderr).split(/^(?=\S)/m).filter((text) => text !== '' && !/^(lib|addons)\//.test(text))
+const complaints = (example.stdout + example.stderr).split(/^(?=\S)/m).filter((text) =>
+  text !== '' && !/^(lib|addons)\//.test(text)
+)
 if (complaints.length > 0 || example.status === null) {
   console.error(complaints.join(''))
   process.exit(1)

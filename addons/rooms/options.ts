@@ -3,7 +3,18 @@
  */
 import { misuse, shown, type SessionError } from '../../lib/base/errors.js'
 import { isObject } from '../../lib/base/json.js'
-import { call, check, checkOptions, flag, hasCalls, text, whole, without, type Rule, type Rules } from '../../lib/base/option-rules.js'
+import {
+  call,
+  check,
+  checkOptions,
+  flag,
+  hasCalls,
+  text,
+  whole,
+  without,
+  type Rule,
+  type Rules
+} from '../../lib/base/option-rules.js'
 import type { Core } from '../../lib/host/core/core.js'
 import { isGroupRoom } from '../../lib/host/core/group-part.js'
 import { coreRules, hostName, type CoreOptions } from '../../lib/host/core/options.js'

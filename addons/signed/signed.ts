@@ -241,7 +241,15 @@ export class Signed implements SignedPart {
     const nonce = (): string => hexOf(nonceDigits, random)
     const applyCall: SigningOptions['applyCall'] = (other, isFollowed, isStored) =>
       this.set(other, isFollowed, () => (isStored ? calls.noteStored(other, isFollowed) : calls.note(other, isFollowed)))
-    return this.signingOf(replica, { identity, cryptography, follows, calls, applyCall, takesDevice: device === undefined, nonce })
+    return this.signingOf(replica, {
+      identity,
+      cryptography,
+      follows,
+      calls,
+      applyCall,
+      takesDevice: device === undefined,
+      nonce
+    })
   }
 
   /** @internal */

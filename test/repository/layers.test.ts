@@ -87,7 +87,9 @@ test('lets the club import only entries, and nothing import the club', (t) => {
   const from = (path: string) => ({ 'addons/club/page/club.ts': `import '../../${path}.js'`, [`addons/${path}.ts`]: 'export {}' })
   each(t, [], { 'an entry': from('entries/signed') })
   each(t, ['port'], { 'an inner file': from('signed/follow-reach') })
-  each(t, ['up'], { 'a node': { 'addons/node/node.ts': "import '../club/page/club.js'", 'addons/club/page/club.ts': 'export {}' } })
+  each(t, ['up'], {
+    'a node': { 'addons/node/node.ts': "import '../club/page/club.js'", 'addons/club/page/club.ts': 'export {}' }
+  })
   t.end()
 })
 

@@ -21,7 +21,11 @@ test("builds, and runs the README's first program, when the addons are missing",
     const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: folder, encoding: 'utf8' })
     return [status, stdout + stderr]
   }
-  t.deepEqual(node('node_modules/typescript-7/bin/tsc', '-p', 'scripts/tsconfig.build.json', '--singleThreaded'), [0, ''], 'it compiles')
+  t.deepEqual(
+    node('node_modules/typescript-7/bin/tsc', '-p', 'scripts/tsconfig.build.json', '--singleThreaded'),
+    [0, ''],
+    'it compiles'
+  )
 
   const program = readme.blocks[0]?.text ?? ''
   writeFileSync(join(folder, 'first.mjs'), program.replace("'pull-gossip'", "'./dist/esm/index.js'"))

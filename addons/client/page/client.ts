@@ -12,7 +12,16 @@ import { isObject, type Json } from '../../../lib/base/json.js'
 import { checkKeys } from '../../../lib/base/check-keys.js'
 import { withoutUndefined } from '../../common/plain-data.js'
 import { selectionOf, type Query, type QueryByName } from '../../../lib/base/query.js'
-import type { IfTyped, IfUntyped, NameIn, NameUnder, RegisterName, RegisterValue, Schema, ValueUnder } from '../../../lib/base/schema.js'
+import type {
+  IfTyped,
+  IfUntyped,
+  NameIn,
+  NameUnder,
+  RegisterName,
+  RegisterValue,
+  Schema,
+  ValueUnder
+} from '../../../lib/base/schema.js'
 import { realTime, type Time } from '../../../lib/base/time.js'
 import { durationAdvice } from '../../../lib/base/typos.js'
 import { warnOfCallback, warnOnce } from '../../../lib/base/warn.js'
@@ -20,7 +29,14 @@ import type { Backoff, ServerLink } from './server-link.js'
 import type { Write } from './pending-writes.js'
 import { isPath, urlOf, type Connect } from './address.js'
 import { checkName } from './argument-checks.js'
-import { cursorBytesMax, lastMax, topicBytesMax, type Kind, type Row, type Topic } from '../../../lib/protocol/wire/client-messages.js'
+import {
+  cursorBytesMax,
+  lastMax,
+  topicBytesMax,
+  type Kind,
+  type Row,
+  type Topic
+} from '../../../lib/protocol/wire/client-messages.js'
 import { List, LiveQuery } from './list-handles.js'
 import { Replicator } from './replicator.js'
 import type { ClientSocketClass, Scope, SocketSource } from './globals.js'

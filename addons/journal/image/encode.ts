@@ -15,7 +15,14 @@ import { noRow, type Change } from '../../../lib/protocol/log/change.js'
 import { latest, momentOf, type Expire } from '../../../lib/protocol/log/expire-time.js'
 import { RankIndex } from '../../../lib/protocol/log/rank-index.js'
 import { blockRows, offsetOf } from '../../../lib/protocol/log/row-allocator.js'
-import { cellKey, contentOf, earlierKey, nameKey, sealKey, type ContentSource } from '../../../lib/protocol/persistence/entries.js'
+import {
+  cellKey,
+  contentOf,
+  earlierKey,
+  nameKey,
+  sealKey,
+  type ContentSource
+} from '../../../lib/protocol/persistence/entries.js'
 import { weightOf } from '../../../lib/protocol/replica/quota.js'
 import { isRemoval } from '../../../lib/protocol/signed/memory-footprints.js'
 import { BodyEncoder, commonKinds, type Kinds } from './bodies.js'

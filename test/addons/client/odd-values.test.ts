@@ -15,7 +15,15 @@ import { admissionsInMemory } from '../admission/memory.js'
 import { newKeys } from '../admission/town.js'
 import { ann, net } from '../signed/hosts.js'
 import { replay, variantsOf } from '../../support/odd-values.js'
-import { clientVisits, groupsOf, memberVisits, peerMessages, peerVisits, Visitor, type Visit } from '../../support/odd-visitors.js'
+import {
+  clientVisits,
+  groupsOf,
+  memberVisits,
+  peerMessages,
+  peerVisits,
+  Visitor,
+  type Visit
+} from '../../support/odd-visitors.js'
 import { slow } from '../../support/slow.js'
 import { warningsIn } from '../../support/warnings.js'
 import { connectionOf, type End } from './wire.js'

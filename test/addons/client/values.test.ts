@@ -363,7 +363,10 @@ test('loads no more than the manual says, and nothing of the store', async (t) =
   const manual = readFileSync(new URL('../../../docs/reference/bundle-size.md', import.meta.url), 'utf8')
   t.ok(Math.round(bytes / 1_000) <= Number(/^\| `createClient` \| (\d+)/m.exec(manual)?.[1]), `${bytes} bytes`)
   t.deepEqual(
-    Object.keys(metafile.inputs).filter((path) => !/^(lib\/base|addons\/(client|common))\/|^addons\/dial\/(dial-pause|extra-dials)\.ts$|\/(entries\/client|client-messages)\.ts$/.test(path)),
+    Object.keys(metafile.inputs).filter((path) =>
+      !/^(lib\/base|addons\/(client|common))\/|^addons\/dial\/(dial-pause|extra-dials)\.ts$|\/(entries\/client|client-messages)\.ts$/
+        .test(path)
+    ),
     []
   )
 })

@@ -4,7 +4,14 @@
 import test from 'tape'
 import { z } from 'zod'
 import { createStore, type Store } from '../../../index.js'
-import { records, signedRecords, type InvalidRow, type LiveRows, type Records, type Row } from '../../../addons/entries/records.js'
+import {
+  records,
+  signedRecords,
+  type InvalidRow,
+  type LiveRows,
+  type Records,
+  type Row
+} from '../../../addons/entries/records.js'
 import { createKeys, signed, type Identity } from '../../../addons/entries/signed.js'
 
 const Post = z.object({ text: z.string(), parent: z.string().optional(), likes: z.number().default(0) })

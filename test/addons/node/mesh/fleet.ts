@@ -4,7 +4,13 @@
  */
 import { setImmediate as turn } from 'node:timers/promises'
 import { encoder } from '../../../../lib/base/json.js'
-import { createNode, type Connection, type GossipNode, type NodeOptions, type Transport } from '../../../../addons/entries/node.js'
+import {
+  createNode,
+  type Connection,
+  type GossipNode,
+  type NodeOptions,
+  type Transport
+} from '../../../../addons/entries/node.js'
 import type { Source } from '../../../../lib/base/pull.js'
 import { Chance } from '../../../../addons/sim/chance.js'
 import { VirtualClock } from '../../../../addons/sim/clock.js'

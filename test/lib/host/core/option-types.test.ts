@@ -22,7 +22,12 @@ import type {
   WriteOptions
 } from '../../../../index.js'
 import { checkOptions, flag } from '../../../../lib/base/option-rules.js'
-import { createStore as createPageStore, createTab, type BrowserNodeOptions, type Parts } from '../../../../addons/entries/browser.js'
+import {
+  createStore as createPageStore,
+  createTab,
+  type BrowserNodeOptions,
+  type Parts
+} from '../../../../addons/entries/browser.js'
 import type { WindowOptions } from '../../../../addons/entries/kinds.js'
 
 /** The optional fields that refuse `undefined`, of each type of a union. */

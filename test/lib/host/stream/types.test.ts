@@ -61,9 +61,10 @@ async function complaints(...lines: string[]): Promise<string[]> {
   const { default: ts } = await import('typescript-5')
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), (name) => ts.sys.readFile(name)) as { config: unknown }
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, root)
-  const text = ["import type pull from 'pull-stream'", "import type * as ours from '../../../../lib/base/pull.js'", ...lines].join(
-    '\n'
-  )
+  const text = ["import type pull from 'pull-stream'", "import type * as ours from '../../../../lib/base/pull.js'", ...lines]
+    .join(
+      '\n'
+    )
   const host = ts.createCompilerHost(options)
   const { getSourceFile } = host
   host.getSourceFile = (name, languageVersion, ...rest) => {
