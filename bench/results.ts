@@ -44,7 +44,9 @@ export function renewDocs(): void {
     headline: headlineOf(outcomes)
   }
   for (
-    const page of ['scoreboard.md', '../docs/reference/benchmarks.md', '../docs/recipes/accounts.md', '../README.md'].map(fileAt)
+    const page of ['scoreboard.md', '../docs/reference/benchmarks.md', '../docs/addons/social-recipes.md', '../README.md'].map(
+      fileAt
+    )
   ) {
     let text = readFileSync(page, 'utf8')
     for (const [name, part] of Object.entries(parts)) {

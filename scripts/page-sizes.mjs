@@ -1,5 +1,5 @@
 /**
- * Measures what pages load, and writes it in kB into docs/reference/bundle-size.md and README.md. Each line of that table names what its
+ * Measures what pages load, and writes it in kB into docs/guide/choosing.md and README.md. Each line of that table names what its
  * page imports.
  *
  *     node scripts/page-sizes.mjs            writes both
@@ -51,7 +51,7 @@ const [mode] = process.argv.slice(2)
 if (mode !== undefined && mode !== '--check') throw new Error(`there is no option ${mode}; there is --check.`)
 
 for (const [file, line] of [
-  ['docs/reference/bundle-size.md', /^\| (?<imported>`(?:create|keep).*`) \| (?<kB>\d+) \| (?<entry>.*) \|$/gm],
+  ['docs/guide/choosing.md', /^\| (?<imported>`(?:create|keep).*`) \| (?<kB>\d+) \| (?<entry>.*) \|$/gm],
   ['README.md', /^\| what a page loads with (?<imported>`create\w+`)(?: from (?<entry>`.*`))?, gzipped \| (?<kB>\d+) kB \|$/gm]
 ]) {
   let text = readFileSync(root + file, 'utf8')

@@ -1,5 +1,5 @@
 /**
- * Implements a pub of private groups: rooms that exist by admission. See docs/operations/pub.md.
+ * Implements a pub of private groups: rooms that exist by admission. See docs/addons/group-pub.md.
  */
 import { asyncDispose } from '../../lib/base/dispose.js'
 import { messageOf, misuse } from '../../lib/base/errors.js'

@@ -1,5 +1,5 @@
 /**
- * Public API of `pull-gossip/postgres`: rooms that several servers share. See docs/operations/postgres.md.
+ * Public API of `pull-gossip/postgres`: rooms that several servers share. See docs/addons/postgres.md.
  */
 export { copyToPostgres } from '../postgres/copy/copy-in.js'
 export { copyFromPostgres, type CopyFromOptions } from '../postgres/copy/copy-out.js'

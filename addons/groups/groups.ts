@@ -1,5 +1,5 @@
 /**
- * Implements the public calls of a device's private groups. See docs/guide/private-groups.md.
+ * Implements the public calls of a device's private groups. See docs/addons/private-groups.md.
  */
 import { asyncDispose } from '../../lib/base/dispose.js'
 import { checkWait, type Ending } from '../../lib/base/abort.js'

@@ -96,7 +96,7 @@ export class RowSweeper {
     this.#rewritten = null
     warn(
       `a peer has accepted an edit, but refuses the row ${shown(row)}, which update has written again to erase the old value. ` +
-        'If this user may write only some fields, insert those fields empty, and set them with update (docs/guide/records.md).'
+        'If this user may write only some fields, insert those fields empty, and set them with update (docs/addons/records.md).'
     )
   }
 

@@ -1,6 +1,6 @@
 /**
  * Implements the public calls of rooms: many named stores over one stream. Only those in
- * use are in memory. See docs/guide/rooms.md.
+ * use are in memory. See docs/addons/rooms.md.
  */
 import { asyncDispose } from '../../lib/base/dispose.js'
 import { Emitter } from '../../lib/base/emitter.js'

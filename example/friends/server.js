@@ -4,7 +4,7 @@
  *     npm start -- [port]                    a demo with three made-up people, and a pub that can lie
  *     npm start -- --club [port] [address]   a club: prints its invitation, and keeps the pub's files in `data`
  *
- * docs/operations/club.md has a club's other flags. Read app.js for the data, and page.js for the
+ * docs/addons/clubs.md has a club's other flags. Read app.js for the data, and page.js for the
  * page. Joining, logins, photos and accounts come from `pull-gossip/club` and `pull-gossip/club-server`.
  * Add `?as=other` to the page's address for a second person.
  */

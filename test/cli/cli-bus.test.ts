@@ -170,8 +170,8 @@ test('exits silently when the reader of listen closes', async (t) => {
   t.equal(err, 'listening at piped\n')
 })
 
-test('docs/reference/events.md shows the real output of its commands, and docs/operations/http.md the bounds of its stream', async (t) => {
-  const page = readFileSync(new URL('../../docs/reference/events.md', import.meta.url), 'utf8')
+test('docs/addons/events.md shows the real output of its commands, and docs/operations/http.md the bounds of its stream', async (t) => {
+  const page = readFileSync(new URL('../../docs/addons/events.md', import.meta.url), 'utf8')
   const [listen, ...emits] = (/```sh\n([^]*?)```/.exec(page)?.[1] ?? '').trimEnd().split('\n')
   const { host: alpha, uri } = await listening(t, 'alpha')
   await hosted(t, 'beta', '--connect', uri)

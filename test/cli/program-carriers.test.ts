@@ -2,7 +2,7 @@
  * Tests the program over TLS, and with WebSocket sessions of pages at its HTTP port.
  */
 import { execFileSync } from 'node:child_process'
-import { appendFileSync, readFileSync } from 'node:fs'
+import { appendFileSync } from 'node:fs'
 import { createServer, request, type IncomingMessage } from 'node:http'
 import { connect, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -10,6 +10,7 @@ import test from 'tape'
 import { WebSocket } from 'ws'
 import { once } from 'node:events'
 import { createNode } from '../../addons/entries/node.js'
+import { blockWith } from '../docs/pages.js'
 import { hosted, holds, run, says } from '../support/built.js'
 import { Authority, skip } from '../support/certificates.js'
 import { freePorts } from '../support/fleet.js'
@@ -147,13 +148,10 @@ test('accepts pages of other origins only with --http-origin', async (t) => {
   )
 })
 
-test("accepts pages through a dev server's proxy, configured as in docs/guide/browsers.md", async (t) => {
+test("accepts pages through a dev server's proxy, configured as in docs/addons/client.md", async (t) => {
   const host = await hosted(t, 'web', '--http', '0', '--http-write')
   const [, port = ''] = await host.says(/page is http:\S+:(\d+)/)
-  const [, code = ''] = /`vite\.config\.js`:\n\n```js\n(.*?)^```$/ms.exec(
-    readFileSync(new URL('../../docs/guide/browsers.md', import.meta.url), 'utf8')
-  ) ??
-    []
+  const code = blockWith('docs/addons/client.md', 'proxy:')
   const { default: config } = await import(`data:text/javascript,${encodeURIComponent(code)}`) as {
     default: { server: { proxy: Record<string, { target: string; ws: boolean; changeOrigin?: boolean }> } }
   }

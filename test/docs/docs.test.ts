@@ -22,32 +22,28 @@ const languages = ['ts', 'sh', 'text']
 /** The further languages of each page, and the tests that check them. */
 const checkedElsewhere: Record<string, string[]> = {
   'README.md': ['js', 'html'], // test/system/streams/readme.test.ts
-  'docs/recipes/accounts.md': ['js'], // test/system/ssb/accounts.test.ts
-  'docs/guide/browsers.md': ['js', 'html'], // test/system/crowded/browser-node.test.ts
-  'docs/reference/budgets.md': ['js'], // the same
-  'docs/recipes/joining.md': ['js', 'html'], // test/system/page/club-recipes.test.ts
-  'docs/recipes/photos.md': ['js', 'html'], // the same
-  'docs/recipes/login.md': ['js', 'html'], // the same
-  'docs/recipes/files.md': ['js'], // test/system/ssb/files.test.ts
-  'docs/operations/fleet.md': ['yaml'], // test/system/fleet/pub.test.ts
-  'docs/recipes/frameworks.md': ['js', 'vue'], // test/release/frameworks; React also in test/system/runtimes
-  'docs/operations/http.md': ['html'], // test/system/page/reconnects.test.ts
-  'docs/operations/deployment.md': ['dockerfile', 'ini', 'yaml'], // test/cli/operations.test.ts
-  'docs/operations/postgres.md': ['js'], // test/system/postgres/manual.test.ts
-  'docs/guide/private-groups.md': ['jsx'], // test/system/frameworks
-  'docs/recipes/jobs-and-quotas.md': ['python'], // python.test.ts
-  'docs/recipes/leaderboard.md': ['js', 'jsx', 'html'], // test/system/runtimes/leaderboard.test.ts
-  'docs/guide/rooms.md': ['jsx'], // test/system/page/rooms.test.ts
-  'docs/recipes/secret-stack.md': ['js'], // test/system/ssb/manual.test.ts
-  'docs/guide/social-app.md': ['js', 'html'], // terminal-app.test.ts, test/system/page/strangers-guide.test.ts, test/system/ssb
+  'docs/addons/budgets.md': ['js'], // test/system/crowded/browser-node.test.ts
+  // test/system/crowded/browser-node.test.ts, test/system/runtimes/leaderboard.test.ts
+  'docs/addons/client.md': ['js', 'html', 'jsx'],
+  'docs/addons/clubs.md': ['js', 'html'], // test/system/page/club-recipes.test.ts
+  'docs/addons/frameworks.md': ['js', 'vue'], // test/release/frameworks; React also in test/system/runtimes
+  // test/system/page/kept-node.test.ts, test/system/page/rooms.test.ts, test/system/crowded/browser-node.test.ts
+  'docs/addons/offline.md': ['js', 'jsx'],
+  'docs/addons/postgres.md': ['yaml', 'js'], // test/system/fleet/pub.test.ts, test/system/postgres/manual.test.ts
+  'docs/addons/private-groups.md': ['jsx'], // test/system/frameworks
+  'docs/addons/rooms.md': ['jsx'], // test/system/page/rooms.test.ts
+  'docs/addons/social-recipes.md': ['js'], // test/system/ssb/accounts.test.ts, test/system/ssb/files.test.ts
+  'docs/addons/transports.md': ['js'], // test/system/streams/manual.test.ts
+  // python.test.ts, sharing.test.ts, test/system/adapters/without-redis.test.ts, test/system/runtimes
+  'docs/addons/without-redis.md': ['python', 'js', 'jsx'],
+  'docs/guide/choosing.md': ['js'], // test/system/crowded/browser-node.test.ts
+  'docs/guide/clocks.md': ['js'], // test/system/crowded/browser-node.test.ts
+  // test/system/ssb/manual.test.ts, terminal-app.test.ts, test/system/page/strangers-guide.test.ts, test/system/ssb
+  'docs/guide/social-app.md': ['js', 'html'],
   'docs/guide/streams.md': ['js'], // test/system/streams/manual.test.ts
-  'docs/guide/tcp.md': ['js'], // the same
-  'docs/recipes/lan.md': ['js'], // the same
-  'docs/guide/offline.md': ['js', 'jsx'], // test/system/page/kept-node.test.ts, test/system/page/rooms.test.ts
-  'docs/recipes/shared-worker.md': ['js'], // test/system/crowded/browser-node.test.ts
-  'docs/reference/bundle-size.md': ['js'], // the same
-  'docs/reference/clocks.md': ['js'], // the same
-  'docs/recipes/without-redis.md': ['js', 'jsx'] // sharing.test.ts, test/system/adapters/without-redis.test.ts, test/system/runtimes
+  'docs/guide/tcp.md': ['js'], // test/system/streams/manual.test.ts
+  'docs/operations/deployment.md': ['dockerfile', 'ini', 'yaml'], // test/cli/operations.test.ts
+  'docs/operations/http.md': ['html'] // test/system/page/reconnects.test.ts
 }
 
 /** One wrong line for each entry: the compiler must find the entry's types. */

@@ -1,5 +1,5 @@
 /**
- * Tests that the manual and the examples follow the advice on hot reloads of docs/recipes/frameworks.md.
+ * Tests that the manual and the examples follow the advice on hot reloads of docs/addons/frameworks.md.
  */
 import { readFileSync } from 'node:fs'
 import test from 'tape'

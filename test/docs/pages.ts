@@ -45,6 +45,13 @@ export function pageOf(path: string): Page {
   return { path, text, blocks }
 }
 
+/** Returns the code of the one block of a page that contains `words`. */
+export function blockWith(path: string, words: string): string {
+  const [block, ...others] = pageOf(path).blocks.filter(({ text }) => text.includes(words))
+  if (block === undefined || others.length > 0) throw new Error(`${path} must have exactly one block with "${words}"`)
+  return block.text
+}
+
 /** Returns the source file of each entry of the package, by the name that users import. */
 export function entries(): Record<string, string[]> {
   return Object.fromEntries(

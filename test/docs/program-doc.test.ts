@@ -58,7 +58,7 @@ for (const path of [
   'docs/operations/deployment.md',
   'docs/operations/count.md',
   'docs/operations/http.md',
-  'docs/reference/budgets.md',
+  'docs/addons/budgets.md',
   'docs/guide/social-app.md',
   'docs/operations/years.md',
   'docs/guide/tcp.md'

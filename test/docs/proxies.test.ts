@@ -1,5 +1,5 @@
 /**
- * Tests the proxy configurations of docs/reference/transports.md and docs/operations/http.md with real nginx and Caddy.
+ * Tests the proxy configurations of docs/addons/transports.md and docs/operations/http.md with real nginx and Caddy.
  */
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -8,6 +8,7 @@ import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { WebSocket } from 'ws'
 import { ServedNode } from '../../cli/host/endpoints.js'
+import { blockWith } from './pages.js'
 import { scratchFolder } from '../support/scratch.js'
 import { createNode, ws } from '../../addons/entries/node.js'
 import { Authority, skip as unsigned } from '../support/certificates.js'
@@ -17,9 +18,8 @@ import { closeAtEnd, nodeOf, until } from '../support/nodes.js'
 import { freePort } from '../support/loopback.js'
 import { ask, post, served, until as polled } from '../support/requests.js'
 
-const page = readFileSync(new URL('../../docs/reference/transports.md', import.meta.url), 'utf8')
-const [, section = ''] = /^### Behind a proxy$(.*?)^##? /ms.exec(page) ?? []
-const [nginx = '', caddy = ''] = [...section.matchAll(/^```text\n(.*?)^```$/gms)].map(([, text = '']) => text)
+const nginx = blockWith('docs/addons/transports.md', 'proxy_pass')
+const caddy = blockWith('docs/addons/transports.md', 'reverse_proxy')
 
 /** How a proxy is started, and told to read its files again. */
 type Proxy = { command: string; version: string; args: string[]; config: (port: number) => string; reload: string }

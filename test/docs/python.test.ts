@@ -10,7 +10,7 @@ import { lack } from '../support/lack.js'
 import { served } from '../support/requests.js'
 import { scratchFolder } from '../support/scratch.js'
 
-const page = readFileSync(new URL('../../docs/recipes/jobs-and-quotas.md', import.meta.url), 'utf8')
+const page = readFileSync(new URL('../../docs/addons/without-redis.md', import.meta.url), 'utf8')
 const skip = lack(spawnSync('python3', ['--version']).status === 0 ? null : 'there is no python3')
 
 /** Runs a program in Python to its end; gives what it printed, and what went wrong. */

@@ -1,5 +1,5 @@
 /**
- * Runs the first server of docs/recipes/without-redis.md in three processes, with the commands of that page.
+ * Runs the first server of docs/addons/without-redis.md in three processes, with the commands of that page.
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,18 +9,18 @@ import { createNode } from '../../addons/entries/node.js'
 import { freePort } from '../support/loopback.js'
 import { Program } from '../support/program.js'
 import { ask, until } from '../support/requests.js'
-import { entries, pageOf } from './pages.js'
+import { blockWith, entries } from './pages.js'
 import { scratchFolder } from '../support/scratch.js'
 
-const blocks = pageOf('docs/recipes/without-redis.md').blocks.filter(({ heading }) => heading === 'Shared counts')
-const blockOf = (language: string): string => blocks.find((block) => block.language === language)?.text ?? ''
+const apiCode = blockWith('docs/addons/without-redis.md', 'process.argv')
+const startLines = blockWith('docs/addons/without-redis.md', 'node api.mjs alpha')
 
 test('three processes share one count and one rate limit, and exit on SIGTERM', async (t) => {
   const folder = scratchFolder()
   const outfile = join(folder, 'api.js')
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }')
   buildSync({
-    stdin: { contents: `process.chdir(${JSON.stringify(folder)})\n${blockOf('js')}`, resolveDir: folder },
+    stdin: { contents: `process.chdir(${JSON.stringify(folder)})\n${apiCode}`, resolveDir: folder },
     alias: Object.fromEntries(Object.entries(entries()).map(([entry, [path = '']]) => [entry, path])),
     outfile,
     bundle: true,
@@ -30,8 +30,8 @@ test('three processes share one count and one rate limit, and exit on SIGTERM', 
     logLevel: 'error'
   })
   const ports = new Map<string, number>()
-  for (const port of new Set(blockOf('sh').match(/\b\d{4}\b/g))) ports.set(port, await freePort())
-  const commands = blockOf('sh').replace(/\b\d{4}\b/g, (port) => String(ports.get(port))).trim().split('\n')
+  for (const port of new Set(startLines.match(/\b\d{4}\b/g))) ports.set(port, await freePort())
+  const commands = startLines.replace(/\b\d{4}\b/g, (port) => String(ports.get(port))).trim().split('\n')
   const args = commands.map((command) => command.split(' ').slice(2, -1))
   const programs = args.map((one) => new Program(t, outfile, ...one))
   const watchers = args.map(([host, , listen = '']) => createNode({ host: `watcher of ${host}`, connect: listen }))

@@ -17,12 +17,14 @@ import { chunksOf } from '../support/exports.js'
 import { freePort } from '../support/loopback.js'
 import { Process, until } from '../support/processes.js'
 import { openToday } from '../support/released.js'
-import { pageOf, root } from './pages.js'
+import { blockWith, root } from './pages.js'
 import { closeAtEnd } from '../support/nodes.js'
 
 const today = openToday()
 const files = ['app.mjs', 'pub.mjs', 'peer.mjs']
-const blocks = pageOf('docs/guide/social-app.md').blocks.filter(({ heading }) => heading === 'In a terminal')
+const blocks = ['// node app.mjs', '// node pub.mjs', '// What the app and the pub', 'node pub.mjs ANN'].map((words) =>
+  blockWith('docs/guide/social-app.md', words)
+)
 const isConfirmed = /The pub has everything/
 
 /** A reader's folder with the three files. It is the current folder until the test ends. */
@@ -32,7 +34,7 @@ class Folder {
   static async enter(t: Test): Promise<Folder> {
     process.chdir(mkdtempSync(join(today.folder, 'terminal-')))
     t.teardown(() => process.chdir(root))
-    files.forEach((file, i) => writeFileSync(file, blocks[i]?.text ?? ''))
+    files.forEach((file, i) => writeFileSync(file, blocks[i] ?? ''))
     return new Folder(t, `tcp://127.0.0.1:${await freePort()}`)
   }
 
@@ -73,7 +75,7 @@ const postsIn = (text: string): string[] => text.match(/^@\S+: .*$/gm) ?? []
 
 test('prints the files of example/terminal in the guide', (t) => {
   t.deepEqual(
-    blocks.slice(0, 3).map(({ text }) => text),
+    blocks.slice(0, 3),
     files.map((file) => readFileSync(`${root}example/terminal/${file}`, 'utf8'))
   )
   t.end()
@@ -81,7 +83,7 @@ test('prints the files of example/terminal in the guide', (t) => {
 
 test('has the right timeline after offline posts, restarts and a killed pub', async (t) => {
   const folder = await Folder.enter(t)
-  const [annArgs = [], bobArgs = [], pubArgs = []] = blocks[3]?.text.split('\n').map((line) => line.split(' ').slice(1)) ?? []
+  const [annArgs = [], bobArgs = [], pubArgs = []] = blocks[3]?.split('\n').map((line) => line.split(' ').slice(1)) ?? []
   const [ann, bob] = [folder.start(...annArgs), folder.start(...bobArgs)]
   const [annId, bobId] = [await identityOf(ann), await identityOf(bob)]
   const pub = folder.start(...pubArgs.map((arg) => arg.replace('ANN', annId).replace('BOB', bobId)))

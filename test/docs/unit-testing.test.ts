@@ -1,5 +1,5 @@
 /**
- * Tests the advice under "Unit testing an app" in docs/reference/store.md.
+ * Tests the advice under "Unit testing an app" in docs/guide/store.md.
  */
 import test from 'tape'
 import { createStore, link } from '../../index.js'

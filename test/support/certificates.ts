@@ -1,5 +1,5 @@
 /**
- * Creates certificates for tests, with the commands from docs/reference/transports.md.
+ * Creates certificates for tests, with the commands from docs/addons/transports.md.
  */
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -7,8 +7,8 @@ import { join } from 'node:path'
 import { lack } from './lack.js'
 import { scratchFolder } from './scratch.js'
 
-const page = readFileSync(new URL('../../docs/reference/transports.md', import.meta.url), 'utf8')
-const [, commands = ''] = /^```sh\n(openssl .*?)^```$/ms.exec(page) ?? []
+const page = readFileSync(new URL('../../docs/addons/transports.md', import.meta.url), 'utf8')
+const [, commands = ''] = /^```sh\n(openssl req .*?)^```$/ms.exec(page) ?? []
 
 // The `openssl` of macOS is LibreSSL, which has other defaults.
 export const skip = lack(runs('sh', '-c', 'openssl version | grep ^OpenSSL') ? null : 'there is no shell with OpenSSL')

@@ -4,7 +4,7 @@
 import type { NodeStatus } from '../../entries/browser.js'
 import { statuses, type Refusal } from '../shared/refusal.js'
 
-/** What to tell the user. docs/reference/club.md has the meaning of each code. */
+/** What to tell the user. docs/addons/clubs.md has the meaning of each code. */
 export type ClubStatus =
   | 'loading'
   | 'converting'

@@ -12,7 +12,7 @@ export const statuses = { loginEnded: 401, notMember: 403, gone: 410 }
 export class Refusal extends Error {
   /** An HTTP status. It is 400 if the page itself has refused. */
   readonly status: number
-  /** One of the codes in docs/reference/club.md, or your own: letters, digits and hyphens. */
+  /** One of the codes in docs/addons/clubs.md, or your own: letters, digits and hyphens. */
   readonly code: string
 
   constructor(status: number, message: string, code = 'other') {

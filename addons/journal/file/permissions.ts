@@ -1,6 +1,6 @@
 /**
  * Chooses the owner, group and mode of new files and folders, by the rule in
- * docs/guide/persistence.md, "Owners and modes".
+ * docs/guide/storage.md, "Owners and modes".
  *
  * Only root may give a file away, others may only choose among their own groups, and some file
  * systems have neither owners nor modes. So each step does what it can, and no failure stops a write.

@@ -127,7 +127,7 @@ export class Budget extends Handle<BudgetKind, BudgetValue> {
    * journal starts as a new life with no rights.
    *
    * This is safe only if no earlier life is still running, and this host knows all that they spent.
-   * See docs/reference/budgets.md.
+   * See docs/addons/budgets.md.
    */
   reclaim(): number {
     this.store.checkOpen()

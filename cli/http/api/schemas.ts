@@ -128,7 +128,7 @@ export const components: Record<Parameters<typeof ref>[0], Schema> = {
   ),
   Member: objectOf({
     host: text(),
-    state: oneOf(['there', 'missing', 'closed'], 'See docs/reference/mesh.md.'),
+    state: oneOf(['there', 'missing', 'closed'], 'See docs/addons/nodes.md.'),
     since: instant('When the state began'),
     uris: arrayOf(text())
   }),

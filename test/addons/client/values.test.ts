@@ -360,7 +360,7 @@ test('loads no more than the manual says, and nothing of the store', async (t) =
     metafile: true
   })
   const bytes = gzipSync(bundle?.contents ?? '', { level: 9 }).length
-  const manual = readFileSync(new URL('../../../docs/reference/bundle-size.md', import.meta.url), 'utf8')
+  const manual = readFileSync(new URL('../../../docs/guide/choosing.md', import.meta.url), 'utf8')
   t.ok(Math.round(bytes / 1_000) <= Number(/^\| `createClient` \| (\d+)/m.exec(manual)?.[1]), `${bytes} bytes`)
   t.deepEqual(
     Object.keys(metafile.inputs).filter((path) =>

@@ -140,7 +140,7 @@ for (const limit of ['inboundAddressMax', 'pendingAddressMax']) {
 }
 
 test("tells members apart behind two proxies, with the manual's flags for Fly.io", async (t) => {
-  const manual = readFileSync(new URL('../../../docs/operations/pub.md', import.meta.url), 'utf8')
+  const manual = readFileSync(new URL('../../../docs/addons/group-pub.md', import.meta.url), 'utf8')
   const named = /--trust-proxy (\S+IPV6)`/.exec(manual)?.[1]?.replace('IPV4', '192.0.2.1').replace('IPV6', '2001:db8::1')
   // This test is one more proxy, behind that of the platform.
   const { ws } = await pubOf(t, filesOf(''), '--trust-proxy', `${named},127.0.0.1`, '--limit', 'inboundAddressMax=1')

@@ -1,5 +1,5 @@
 /**
- * Contains exact copies of the functions in docs/recipes/jobs-and-quotas.md and docs/reference/budgets.md, for processes that
+ * Contains exact copies of the functions in docs/addons/without-redis.md and docs/addons/budgets.md, for processes that
  * the tests kill.
  */
 import { renameSync, writeFileSync } from 'node:fs'

@@ -9,7 +9,7 @@ const fullMs = 3_000
 /** What a host that holds nothing says in its hello: spec/protocol.md. */
 const digestOfNothing = '47DEQpj8HBSa+/TImW+5JC'
 
-/** Takes an export of one host into another; not while its journal cannot be written: docs/guide/persistence.md says what that may cost. */
+/** Takes an export of one host into another; not while its journal cannot be written: docs/guide/storage.md says what that may cost. */
 export async function copy(world: World, host: Host, other: Host): Promise<void> {
   if (other.state !== 'up' || host.disk?.isSound === false) return
   const lines: string[] = []

@@ -24,7 +24,7 @@ export class World {
   readonly clock: Clock
   /** Whether clocks were wrong, or journals went back: then events need not all be told. */
   strange = false
-  /** Whether a journal went back and its host then met somebody who knew nothing of that: docs/guide/persistence.md says that counts can be lost so. */
+  /** Whether a journal went back and its host then met somebody who knew nothing of that: docs/guide/storage.md says that counts can be lost so. */
   lossy = false
   private links: Link[] = []
 

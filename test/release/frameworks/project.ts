@@ -15,7 +15,7 @@ import { linkFolder } from '../../support/link-folder.mjs'
 import { install, pack } from '../../support/package.mjs'
 import { scratchFolder } from '../../support/scratch.js'
 
-const manual = pageOf('docs/recipes/frameworks.md')
+const manual = pageOf('docs/addons/frameworks.md')
 const modules = join(root, 'test/release/frameworks/node_modules')
 const quiet = {
   NEXT_TELEMETRY_DISABLED: '1',

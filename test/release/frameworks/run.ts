@@ -1,5 +1,5 @@
 /**
- * Builds each set-up of docs/recipes/frameworks.md from the packed package and the manual's code, and checks
+ * Builds each set-up of docs/addons/frameworks.md from the packed package and the manual's code, and checks
  * that it syncs. The builds take minutes, so this runs before a release, and not in CI.
  *
  * `npm run frameworks -- nuxt` runs only the set-ups with that word. `TARBALL` names a packed package.

@@ -1,5 +1,5 @@
 /**
- * The promises of `ready` and `settled`, as docs/reference/store.md makes them: what is true when a
+ * The promises of `ready` and `settled`, as docs/guide/store.md makes them: what is true when a
  * call resolves, when it may reject, and when it must end.
  */
 import type { SettledOptions } from '../../../index.js'

@@ -1,5 +1,5 @@
 /**
- * A model of the hosts that a store expects, by "Expected peers" in docs/reference/store.md.
+ * A model of the hosts that a store expects, by "Expected peers" in docs/guide/store.md.
  *
  * Where the manual leaves a choice, a host is in `possibly` but not in `surely`. A wait must not
  * end without the first sort, and must not wait for any host outside the second.

@@ -60,7 +60,7 @@ export abstract class Writer {
 
   /**
    * Returns the first of some writes that it lacks. Expiry needs correct clocks, so a write does not
-   * count if it has expired here, or if any host may have dropped it (docs/reference/clocks.md).
+   * count if it has expired here, or if any host may have dropped it (docs/guide/clocks.md).
    */
   lacking(writes: readonly Write[]): Write | undefined {
     const endAtMin = Math.max(this.now(), ...this.#clocks.map((now) => now() - 2 * graceMs))

@@ -1,5 +1,5 @@
 /**
- * One process of an app that is made of the code in docs/recipes/without-redis.md. It prints its port.
+ * One process of an app that is made of the code in docs/addons/without-redis.md. It prints its port.
  * `GET /do/NAME?args=JSON` calls one of `actions`, and answers with the result.
  */
 import { subscribe as observe } from 'node:diagnostics_channel'

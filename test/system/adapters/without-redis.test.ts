@@ -1,5 +1,5 @@
 /**
- * Runs the code of docs/recipes/without-redis.md in three processes, from the installed package. One
+ * Runs the code of docs/addons/without-redis.md in three processes, from the installed package. One
  * process is killed and replaced, and one is cut off. test/system/runtimes runs the page's React code.
  */
 import type { EventEmitter } from 'node:events'
@@ -8,6 +8,7 @@ import { createRequire } from 'node:module'
 import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import test, { type Test } from 'tape'
+import { blockWith } from '../../docs/pages.js'
 import { freePort } from '../../support/loopback.js'
 import { Process, until } from '../../support/processes.js'
 import { unoptimized } from '../../support/program.js'
@@ -44,14 +45,18 @@ class App {
   }
 }
 
-/** Writes each block of the page into a file that is named after its heading. Returns the program. */
+/** Writes the page's blocks into files. Returns the program. */
 function writeApp(): string {
-  const page = readFileSync(join(root, 'docs/recipes/without-redis.md'), 'utf8')
-  for (const section of page.split(/^#+ /m)) {
-    const name = section.slice(0, section.indexOf('\n')).toLowerCase().replace(/\W/g, '-')
-    const code = /^```js\n(.*?)^```$/ms.exec(section)?.[1]
-    if (code !== undefined) write(`${name === 'set-up-an-app' ? 'gossip' : name}.js`, code)
+  const files = {
+    'gossip.js': 'export const node',
+    'rate-limits.js': "from 'express'",
+    'socket-io.js': 'createAdapter',
+    'sessions.js': 'express-session',
+    'graphql-subscriptions.js': 'PubSub',
+    'presence.js': 'usersIn',
+    'a-cache.js': 'function cached'
   }
+  for (const [name, words] of Object.entries(files)) write(name, blockWith('docs/addons/without-redis.md', words))
   write('package.json', '{ "type": "module" }')
   return write('app.mjs', readFileSync(join(root, 'test/system/adapters/without-redis.mjs'), 'utf8'))
 }

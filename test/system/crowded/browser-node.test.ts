@@ -1,5 +1,5 @@
 /**
- * Runs the scripts of docs/guide/browsers.md, and of the other pages on stores in a page, in a headless Chromium.
+ * Runs the scripts of docs/addons/client.md, and of the other pages on stores in a page, in a headless Chromium.
  * They are bundled from the installed package, and connect to a host in Node over `wss://`.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -12,6 +12,7 @@ import { build } from 'esbuild'
 import type { Page } from 'playwright-core'
 import test from 'tape'
 import { createNode, type GossipNode } from '../../../addons/entries/node.js'
+import { blockWith } from '../../docs/pages.js'
 import { Authority, skip as unsigned } from '../../support/certificates.js'
 import { profilesOf } from '../../support/browser.js'
 import { args, holds, host, inPage, inTime, skip as unseen } from '../../support/chromium.js'
@@ -38,19 +39,16 @@ async function installed(): Promise<
     kinds: typeof import('../../../addons/entries/kinds.js')
   }
 > {
-  const docs = ['guide/browsers', 'reference/bundle-size', 'recipes/shared-worker', 'reference/clocks'].map((page) =>
-    readFileSync(new URL(`../../../docs/${page}.md`, import.meta.url), 'utf8')
-  ).join('\n')
-  const [counter = '', , chat = '', , parts = '', worker = '', tab = '', timed = ''] = [
-    ...docs.matchAll(/^```js\n(.*?)^```$/gms)
-  ].map(([, code]) => code)
-  const [, vueHook = ''] = /^## Vue$.*?^```js\n(.*?)^```$/ms.exec(
-    readFileSync(new URL('../../../docs/recipes/frameworks.md', import.meta.url), 'utf8')
-  ) ?? []
+  const counter = blockWith('docs/addons/client.md', "client.counter('calls')")
+  const chat = blockWith('docs/addons/client.md', "client.list('chat/'")
+  const parts = blockWith('docs/guide/choosing.md', 'import { access')
+  const worker = blockWith('docs/addons/offline.md', 'joinTab')
+  const tab = blockWith('docs/addons/offline.md', 'createTab')
+  const timed = blockWith('docs/guide/clocks.md', 'pull-gossip/browser')
+  const vueHook = blockWith('docs/addons/frameworks.md', 'onScopeDispose')
   const project = join(folder, 'project')
   const home = install(process.env['TARBALL'] ?? pack(folder), project)
-  const [, spender = ''] =
-    /^```js\n(.*?)^```$/ms.exec(readFileSync(new URL('../../../docs/reference/budgets.md', import.meta.url), 'utf8')) ?? []
+  const spender = blockWith('docs/addons/budgets.md', 'pull-gossip/browser')
   const client = counter.replace('ws://localhost:8080/gossip', '/gossip')
   // The handles of a store work like those of a client.
   const button = counter.slice(counter.indexOf('const calls')).replace('client.', 'node.store.')
@@ -114,8 +112,8 @@ async function installed(): Promise<
     })
   )
   // A site below a path, without a bundler.
-  const [, command = '', plain = ''] =
-    /### Without a bundler[^]*?^```sh\nnpx ([^]*?)^```[^]*?^```html\n([^]*?)^```/m.exec(docs) ?? []
+  const command = blockWith('docs/addons/client.md', '--splitting').replace(/^npx /, '')
+  const plain = blockWith('docs/addons/client.md', 'importmap')
   sh(`${JSON.stringify(fileURLToPath(new URL('../../../node_modules/.bin/', import.meta.url)))}${command}`, project)
   const files = readdirSync(join(project, 'pull-gossip')).map((
     name

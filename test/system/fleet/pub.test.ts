@@ -50,7 +50,7 @@ async function newDatabase(): Promise<string> {
 
 /** Starts the program with the variables of the manual's Deployment, on loopback. */
 async function serverAt(t: Test, journal: string, tickets = '') {
-  const manual = readFileSync(join(root, 'docs/operations/fleet.md'), 'utf8')
+  const manual = readFileSync(join(root, 'docs/addons/postgres.md'), 'utf8')
   const variables = {
     ...Object.fromEntries([...manual.matchAll(/name: (PULL_\w+), value: '(.*)'/g)].map(([, name = '', value]) => [name, value])),
     PULL_GOSSIP_JOURNAL: journal,

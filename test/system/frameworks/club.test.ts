@@ -1,5 +1,5 @@
 /**
- * Runs Vite's dev server with the configuration of docs/recipes/joining.md, in a project that has a pub's data folder.
+ * Runs Vite's dev server with the configuration of docs/addons/clubs.md, in a project that has a pub's data folder.
  */
 import { existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
@@ -20,7 +20,7 @@ test("serves the page and its imports, but nothing of the pub's data folder", { 
   const secrets = ['data/keys.json', 'data/journal/journal', 'data.old/invitation.json', 'backup.tgz']
   const files = {
     'package.json': '{ "type": "module" }',
-    'vite.config.js': pageOf('docs/recipes/joining.md').blocks.find(({ text }) => text.includes('strictPort'))?.text ?? '',
+    'vite.config.js': pageOf('docs/addons/clubs.md').blocks.find(({ text }) => text.includes('strictPort'))?.text ?? '',
     'index.html': '<script type="module" src="page.js"></script>',
     'page.js': "import './club/page/words.js'",
     'club/page/words.js': 'export const words = 1',

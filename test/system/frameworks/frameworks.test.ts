@@ -2,11 +2,12 @@
  * Runs the manual's pages of rooms and of groups under Vite's hot reload, and builds them with Next.js.
  * Both run in StrictMode, beside a component that suspends.
  */
-import { copyFileSync, existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, realpathSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import { createSecret, openGroup } from '../../../addons/entries/private.js'
+import { blockWith } from '../../docs/pages.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, host, inPage, pageOf, root, skip as noChromium } from '../../support/chromium.js'
 import { lack } from '../../support/lack.js'
@@ -25,10 +26,6 @@ Program.env = { ...process.env, NEXT_TELEMETRY_DISABLED: '1', NO_COLOR: '1' }
 function put(name: string, text: string): void {
   mkdirSync(dirname(join(project, name)), { recursive: true })
   writeFileSync(join(project, name), text)
-}
-
-function pageIn(doc: string): string {
-  return /^```jsx\r?\n(.*?)^```/ms.exec(readFileSync(join(root, 'docs', doc), 'utf8'))?.[1] ?? ''
 }
 
 /** Installs the packages once, starts a pub, and returns the two pages. Each shows the word `first`. */
@@ -61,8 +58,11 @@ async function prepare(t: Test): Promise<{ rooms: string; groups: string }> {
       return <main>first <Suspense><Lunch /></Suspense> <Meal name="lunch" /></main>
     }`
   return {
-    rooms: pageIn('guide/rooms.md').replace("'/rooms'", address) + suspending,
-    groups: pageIn('guide/private-groups.md').replace(/'ws:.*?'/, address).replace('<main>', '<main>first ')
+    rooms: blockWith('docs/addons/rooms.md', 'function Meal').replace("'/rooms'", address) + suspending,
+    groups: blockWith('docs/addons/private-groups.md', 'function App').replace(/'ws:.*?'/, address).replace(
+      '<main>',
+      '<main>first '
+    )
   }
 }
 

@@ -1,5 +1,5 @@
 /**
- * Runs the app of docs/guide/private-groups.md in Chromium, and follows the advice that it shows.
+ * Runs the app of docs/addons/private-groups.md in Chromium, and follows the advice that it shows.
  */
 import type { Page } from 'playwright-core'
 import test from 'tape'

@@ -3,7 +3,7 @@
  */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { build } from 'esbuild'
@@ -11,7 +11,7 @@ import type { Test } from 'tape'
 import { WebSocketServer } from 'ws'
 import type { Pub } from '../../../addons/entries/pub.js'
 import { replicate } from '../../../addons/entries/stream.js'
-import { pageOf } from '../../docs/pages.js'
+import { blockWith } from '../../docs/pages.js'
 import { bundle, host, root, served } from '../../support/chromium.js'
 import { linkFolder } from '../../support/link-folder.mjs'
 import { freePort } from '../../support/loopback.js'
@@ -23,8 +23,8 @@ import { installed } from './example.js'
 export async function serveSocialGuide(t: Test): Promise<{ url: string; startPub: () => () => Promise<unknown> }> {
   const folder = scratchFolder()
   const address = `${host}:${await freePort()}`
-  const [html = '', app = '', pub = ''] = pageOf('docs/guide/social-app.md').blocks.filter(({ heading }) => heading === 'A feed')
-    .map(({ text }) => text.replace('localhost:8080', address))
+  const [html = '', app = '', pub = ''] = ['<!doctype html>', 'keepNode', "listen: 'ws://"]
+    .map((words) => blockWith('docs/guide/social-app.md', words).replace('localhost:8080', address))
   mkdirSync(join(folder, 'node_modules'))
   linkFolder(openToday().path(''), join(folder, 'node_modules/pull-gossip'))
   for (const name of ['ws', 'zod']) symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name), 'junction')
@@ -46,12 +46,12 @@ export async function serveSocialGuide(t: Test): Promise<{ url: string; startPub
   return { url: `http://${host}:${port}/`, startPub }
 }
 
-/** Resolves with the address of the page of docs/guide/private-groups.md, which connects to this pub. */
+/** Resolves with the address of the page of docs/addons/private-groups.md, which connects to this pub. */
 export async function serveGroupsGuide(t: Test, pub: Pub): Promise<string> {
   const sockets = new WebSocketServer({ host: '127.0.0.1', port: 0 }).on('connection', (socket) => replicate(pub, socket))
   t.teardown(() => pub.close().finally(() => sockets.close()))
   await once(sockets, 'listening')
-  const [, app = ''] = /^```jsx\r?\n(.*?)^```/ms.exec(readFileSync(join(root, 'docs/guide/private-groups.md'), 'utf8')) ?? []
+  const app = blockWith('docs/addons/private-groups.md', 'function App')
   const contents = `${app.replace(':4000', `:${(sockets.address() as AddressInfo).port}`)}
     import { createRoot } from 'react-dom/client'
     createRoot(document.querySelector('div')).render(<App />)`

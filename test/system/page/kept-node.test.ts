@@ -35,7 +35,7 @@ const opened = `import { createNode, openJournal } from 'pull-gossip/browser'
     (error) => { globalThis.failure = error.code }
   )`
 const [, manual = ''] = /^```js\n(import \{ keepNode.*?)^```$/ms.exec(
-  readFileSync(new URL('../../../docs/guide/offline.md', import.meta.url), 'utf8')
+  readFileSync(new URL('../../../docs/addons/offline.md', import.meta.url), 'utf8')
 ) ??
   []
 

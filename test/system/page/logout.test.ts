@@ -1,5 +1,5 @@
 /**
- * Runs the function `logOut` of docs/guide/offline.md as it is printed, in a headless Chromium.
+ * Runs the function `logOut` of docs/addons/offline.md as it is printed, in a headless Chromium.
  */
 import test from 'tape'
 import { createStore } from '../../../index.js'
@@ -11,7 +11,7 @@ import { blockOf } from '../webkit/site.js'
 const contents = `import { keepNode } from './addons/entries/browser.js'
   const tab = keepNode('calls', () => ({}))
   const confirm = () => (globalThis.wasAsked = true, false)
-  ${blockOf('docs/guide/offline.md', 'function logOut')}
+  ${blockOf('docs/addons/offline.md', 'function logOut')}
   Object.assign(globalThis, { tab, logOut, wasAsked: false })`
 
 test("asks before the guide's logout destroys an unsent write, and logs out when the server has it", { skip }, async (t) => {

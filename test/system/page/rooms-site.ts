@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { build } from 'esbuild'
 import type { BrowserContext, Page } from 'playwright-core'
 import type { Test } from 'tape'
+import { blockWith } from '../../docs/pages.js'
 import { profileOf } from '../../support/browser.js'
 import { countWrites, holds, host, inPage, root, served, skip as noChromium, type Pages } from '../../support/chromium.js'
 import { lack } from '../../support/lack.js'
@@ -30,8 +31,8 @@ async function bundleOnce(): Promise<Pages> {
   for (const name of ['react', 'react-dom']) symlinkSync(join(runtimes, name), join(project, 'node_modules', name), 'junction')
   writeFileSync(join(project, 'package.json'), '{ "type": "module" }')
   copyFileSync(join(root, 'test/system/page/rooms-pub.mjs'), join(project, 'pub.js'))
-  const docs = ['rooms', 'offline'].map((page) => readFileSync(join(root, `docs/guide/${page}.md`), 'utf8')).join('\n')
-  const [soup = '', plain = ''] = [...docs.matchAll(/^```jsx\n(.*?)^```$/gms)].map(([, code]) => code)
+  const soup = blockWith('docs/addons/rooms.md', 'function Meal')
+  const plain = blockWith('docs/addons/offline.md', 'function show')
   const page = readFileSync(join(root, 'test/system/page/rooms-page.jsx'), 'utf8')
   const manual = `${soup.replace("'/rooms'", "await (await fetch('/pub')).text()")}
     import { createRoot } from 'react-dom/client'

@@ -1,14 +1,15 @@
 /**
- * Runs the server and the React app of docs/recipes/leaderboard.md with the installed package, in a headless Chromium.
+ * Runs the server and the React app of docs/addons/client.md with the installed package, in a headless Chromium.
  */
 import { once } from 'node:events'
-import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import type { Page } from 'playwright-core'
 import test from 'tape'
+import { blockWith } from '../../docs/pages.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, root, skip as noChromium } from '../../support/chromium.js'
@@ -21,11 +22,6 @@ import { doubleClick } from '../page/opened.js'
 const modules = join(root, 'test/system/runtimes/node_modules')
 const skip = noChromium || lack(existsSync(modules) ? null : 'React is not installed: npm ci --prefix test/system/runtimes')
 
-function blockOf(language: string): string {
-  const text = readFileSync(join(root, 'docs/recipes/leaderboard.md'), 'utf8')
-  return new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'ms').exec(text)?.[1] ?? ''
-}
-
 /** Waits until the elements of a selector have these texts, in this order. */
 async function shows(page: Page, selector: string, ...texts: string[]): Promise<void> {
   const shown = `[...document.querySelectorAll('${selector}')].map((one) => one.textContent.trim()).join()`
@@ -36,9 +32,19 @@ test('ranks, pages and deletes players, also through a crash of the server', { s
   const [{ folder }, port] = [openToday(), await freePort()]
   const serverFile = join(folder, `leaderboard-${process.pid}.mjs`)
   const journal = JSON.stringify(join(scratchFolder(), 'scores'))
-  writeFileSync(serverFile, blockOf('js').replace('localhost:8080', `127.0.0.1:${port}`).replace("'scores'", journal))
+  writeFileSync(
+    serverFile,
+    blockWith('docs/addons/client.md', "journal: 'scores'").replace('localhost:8080', `127.0.0.1:${port}`).replace(
+      "'scores'",
+      journal
+    )
+  )
   const { outputFiles: [script] } = await build({
-    stdin: { contents: blockOf('jsx').replace('localhost:8080', `127.0.0.1:${port}`), loader: 'jsx', resolveDir: folder },
+    stdin: {
+      contents: blockWith('docs/addons/client.md', 'createRoot').replace('localhost:8080', `127.0.0.1:${port}`),
+      loader: 'jsx',
+      resolveDir: folder
+    },
     alias: { react: join(modules, 'react'), 'react-dom': join(modules, 'react-dom') },
     bundle: true,
     format: 'esm',
@@ -46,7 +52,7 @@ test('ranks, pages and deletes players, also through a crash of the server', { s
   })
   const site = createServer(({ url }, response) => {
     if (url === '/app.jsx') response.writeHead(200, { 'content-type': 'text/javascript' }).end(script?.text)
-    else response.writeHead(200, { 'content-type': 'text/html' }).end(blockOf('html'))
+    else response.writeHead(200, { 'content-type': 'text/html' }).end(blockWith('docs/addons/client.md', '<!doctype html>'))
   })
   await once(site.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => void site.close())

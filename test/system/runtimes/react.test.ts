@@ -4,7 +4,7 @@
  */
 import { execFileSync } from 'node:child_process'
 import { once } from 'node:events'
-import { copyFileSync, existsSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
@@ -15,6 +15,7 @@ import type { Store } from '../../../index.js'
 import type { Client } from '../../../addons/entries/client.js'
 import { useValue } from '../../../addons/entries/react.js'
 import { ws } from '../../../addons/entries/node.js'
+import { blockWith } from '../../docs/pages.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, host, inPage, pageOf, root, skip as noChromium } from '../../support/chromium.js'
 import { deadlineMs } from '../../support/deadline.js'
@@ -38,8 +39,7 @@ if (!skip) {
     symlinkSync(join(here, 'node_modules', name), join(project, 'node_modules', name), 'junction')
   }
   copyFileSync(join(here, 'react-app.jsx'), join(project, 'app.jsx'))
-  const docs = readFileSync(join(root, 'docs/recipes/without-redis.md'), 'utf8')
-  writeFileSync(join(project, 'vote.jsx'), /^```jsx\n(.*?)^```$/ms.exec(docs)?.[1] ?? '')
+  writeFileSync(join(project, 'vote.jsx'), blockWith('docs/addons/without-redis.md', 'function Vote'))
   // Hot reload must be set up before react-dom is loaded.
   writeFileSync(join(project, 'refresh.js'), "import refresh from 'react-refresh/runtime'\nrefresh.injectIntoGlobalHook(window)")
 }

@@ -55,8 +55,8 @@ async function bundleApp(platform: 'node' | 'browser', code: string): Promise<st
   const folder = join(project, 'app')
   mkdirSync(folder, { recursive: true })
   const files = {
-    'page-node.js': blockOf('recipes/frameworks.md', 'keepNode('),
-    'calls.js': blockOf('recipes/frameworks.md', 'function Calls'),
+    'page-node.js': blockOf('addons/frameworks.md', 'keepNode('),
+    'calls.js': blockOf('addons/frameworks.md', 'function Calls'),
     'app.js': `import { StrictMode } from 'react'
       import { bigint, createStore } from 'pull-gossip'
       import { Calls } from './calls.js'

@@ -1,5 +1,5 @@
 /**
- * Runs the recipe of docs/recipes/files.md as it is printed, over HTTP and with ssb-blobs.
+ * Runs the recipe of docs/addons/social-recipes.md as it is printed, over HTTP and with ssb-blobs.
  */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
@@ -14,7 +14,7 @@ import test, { type Test } from 'tape'
 import type { Plugin } from '../../../addons/entries/secret-stack.js'
 import { createGroups, type Groups } from '../../../addons/entries/groups.js'
 import { records } from '../../../addons/entries/records.js'
-import { pageOf, root } from '../../docs/pages.js'
+import { blockWith, root } from '../../docs/pages.js'
 import { lack } from '../../support/lack.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { dial, ssb, started } from './support.js'
@@ -37,9 +37,14 @@ const file = new Blob([photo], { type: 'image/jpeg' })
 
 function loadRecipe(): Recipe {
   const folder = scratchFolder()
-  const blocks = pageOf('docs/recipes/files.md').blocks.filter(({ language }) => language === 'js')
-  const names = ['files.js', 'photos.js', 'http.js', 'blobs.js']
-  names.forEach((name, i) => writeFileSync(join(folder, name), blocks[i]?.text ?? ''))
+  const files = {
+    'files.js': blockWith('docs/addons/social-recipes.md', 'const bytesMax'),
+    'photos.js': blockWith('docs/addons/social-recipes.md', "from './files.js'"),
+    'http.js': blockWith('docs/addons/social-recipes.md', 'function httpStorage'),
+    'blobs.js': blockWith('docs/addons/social-recipes.md', 'promisify')
+  }
+  const names = Object.keys(files)
+  for (const [name, code] of Object.entries(files)) writeFileSync(join(folder, name), code)
   const outfile = join(folder, 'recipe.cjs')
   buildSync({
     stdin: { contents: names.map((name) => `export * from './${name}'`).join('\n'), resolveDir: folder },

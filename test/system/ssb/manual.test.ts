@@ -1,5 +1,5 @@
 /**
- * Runs the program of docs/recipes/secret-stack.md as it is printed, with the built package and the versions that the page names.
+ * Runs the program of docs/guide/social-app.md as it is printed, with the built package and the versions that the page names.
  */
 import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -8,26 +8,24 @@ import { promisify } from 'node:util'
 import { runInNewContext } from 'node:vm'
 import test from 'tape'
 import { createRooms } from '../../../addons/entries/rooms.js'
-import { pageOf, root } from '../../docs/pages.js'
+import { blockWith, root } from '../../docs/pages.js'
 import { deadlineMs } from '../../support/deadline.js'
 import { until } from '../../support/nodes.js'
 import { openToday } from '../../support/released.js'
 import { bare, dial, folder, skip } from './support.js'
 
-function codeOf(path: string, heading: string, language: string): string {
-  return pageOf(path).blocks.find((block) => block.heading === heading && block.language === language)?.text ?? 'missing'
-}
-
 test('prints what the manual says at a first and a second start, and ends by itself', { skip }, async (t) => {
   const project = join(folder, 'manual')
   mkdirSync(join(project, 'node_modules'), { recursive: true })
   symlinkSync(openToday().path(''), join(project, 'node_modules/pull-gossip'), 'junction')
-  for (const [, name = '', version] of codeOf('docs/recipes/secret-stack.md', 'A whole program', 'sh').matchAll(/(\S+)@(\S+)/g)) {
+  for (
+    const [, name = '', version] of blockWith('docs/guide/social-app.md', 'npm install secret-stack').matchAll(/(\S+)@(\S+)/g)
+  ) {
     const installed = `${root}test/system/ssb/node_modules/${name === 'secret-stack' ? 'secret-stack-6' : name}`
     t.equal((JSON.parse(readFileSync(`${installed}/package.json`, 'utf8')) as { version: string }).version, version, name)
     symlinkSync(installed, join(project, 'node_modules', name), 'junction')
   }
-  const code = codeOf('docs/recipes/secret-stack.md', 'A whole program', 'js')
+  const code = blockWith('docs/guide/social-app.md', "require('secret-stack')")
   writeFileSync(join(project, 'app.cjs'), code)
   for (const start of ['first', 'second']) {
     const ran = await promisify(execFile)(process.execPath, ['app.cjs'], { cwd: project, timeout: deadlineMs })
@@ -37,7 +35,7 @@ test('prints what the manual says at a first and a second start, and ends by its
 })
 
 test("replicates a room between its members with the manual's lines", { skip }, async (t) => {
-  const code = codeOf('docs/recipes/secret-stack.md', 'Rooms', 'js')
+  const code = blockWith('docs/guide/social-app.md', 'function carryGroups')
   const peers = await Promise.all([bare(t, {}, { follow: [] }), bare(t, {}, { follow: [] })])
   const [here, there] = await Promise.all(peers.map(async (peer, i) => {
     const source = `${code.replace("'laptop'", `'laptop${i}'`)}; carryGroups`
@@ -54,7 +52,7 @@ test("replicates a room between its members with the manual's lines", { skip }, 
 })
 
 test('shows the code for hyperswarm that test/docs/networks.test.ts runs', (t) => {
-  const code = codeOf('docs/guide/social-app.md', 'In a hyperswarm', 'js').replace(/^import .*\n/gm, '').trim()
+  const code = blockWith('docs/guide/social-app.md', 'swarm.on(').replace(/^import .*\n/gm, '').trim()
   t.ok(readFileSync(`${root}example/networks/hyperswarm-signed.cjs`, 'utf8').includes(code))
   t.end()
 })

@@ -55,7 +55,7 @@ for (const [name, source] of Object.entries(forms)) {
 }
 
 test("keeps a row's elements in Solid's For, when the manual's wrapper shows an edit", { skip }, async (t) => {
-  const manual = readFileSync(new URL('../../../docs/recipes/frameworks.md', here), 'utf8')
+  const manual = readFileSync(new URL('../../../docs/addons/frameworks.md', here), 'utf8')
   const wrapper = /^```js\r?\n(import [^\n]*'solid-js'.*?)^```/ms.exec(manual)?.[1] ?? ''
   // For is mapArray, and creates a row's elements in its callback.
   const lines = run(`${wrapper}

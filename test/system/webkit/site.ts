@@ -18,7 +18,7 @@ export function blockOf(path: string, words: string): string {
 
 /** The page of the offline guide, which dials this port. It needs `offlineBody`. */
 export const offlineApp = (port: number): string =>
-  blockOf('docs/guide/offline.md', "keepNode('calls'").replace("'/gossip'", `'ws://${host}:${port}'`)
+  blockOf('docs/addons/offline.md', "keepNode('calls'").replace("'/gossip'", `'ws://${host}:${port}'`)
 
 export const offlineBody = '<button disabled></button><output></output>'
 

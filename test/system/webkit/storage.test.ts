@@ -10,7 +10,7 @@ import { skip } from './processes.js'
 import { blockOf, offlineApp, offlineBody, startHub } from './site.js'
 import { openStoredPage } from './stored-page.js'
 
-const recipe = blockOf('docs/guide/offline.md', 'isStorageLost')
+const recipe = blockOf('docs/addons/offline.md', 'isStorageLost')
 
 test("the offline guide's page reloads itself when its storage is lost, and has all stored clicks", { skip }, async (t) => {
   const port = await freePort()

@@ -21,7 +21,7 @@ const guide = pageOf('docs/guide/tcp.md')
 
 test('prints what the README and the guide say when their programs run on Windows', { skip }, async (t) => {
   t.equal(await outputOf(t, '-p', 'process.platform'), 'win32')
-  const twoNodes = pageOf('docs/guide/node.md').blocks.filter(({ heading }) => heading === 'Two nodes')
+  const twoNodes = pageOf('docs/addons/nodes.md').blocks.filter(({ heading }) => heading === 'Two nodes')
   for (const { text } of [...readme.blocks, ...twoNodes].filter(({ language }) => language === 'ts')) {
     writeFileSync(join(project, 'readme.mjs'), text.replaceAll(':4000', `:${await freePort()}`))
     t.equal(await outputOf(t, 'readme.mjs'), text.match(/(?<=\/\/ prints: ).*/g)?.join('\n') ?? '')

@@ -158,7 +158,7 @@ test('types a register by its check when the kind was added', (t) => {
   return store.close()
 })
 
-test('sends an empty page 120 bytes for each author, as docs/guide/offline.md says, and gets fewer back', async (t) => {
+test('sends an empty page 120 bytes for each author, as docs/addons/offline.md says, and gets fewer back', async (t) => {
   const [authors, hub, page] = [1_000, createStore({ host: 'hub' }), createSmallStore({ host: 'page' })]
   const changes = Array.from(
     { length: authors },
