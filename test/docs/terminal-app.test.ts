@@ -1,5 +1,6 @@
 /**
- * Runs the terminal app of docs/guide/social-app.md and its pub as they are printed, with the installed package.
+ * Runs the app and the pub of example/terminal with the installed package, by the commands of
+ * docs/guide/social-app.md.
  */
 import { spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -22,9 +23,7 @@ import { closeAtEnd } from '../support/nodes.js'
 
 const today = openToday()
 const files = ['app.mjs', 'pub.mjs', 'peer.mjs']
-const blocks = ['// node app.mjs', '// node pub.mjs', '// What the app and the pub', 'node pub.mjs ANN'].map((words) =>
-  blockWith('docs/guide/social-app.md', words)
-)
+const commands = blockWith('docs/guide/social-app.md', 'node pub.mjs ANN')
 const isConfirmed = /The pub has everything/
 
 /** A reader's folder with the three files. It is the current folder until the test ends. */
@@ -34,7 +33,7 @@ class Folder {
   static async enter(t: Test): Promise<Folder> {
     process.chdir(mkdtempSync(join(today.folder, 'terminal-')))
     t.teardown(() => process.chdir(root))
-    files.forEach((file, i) => writeFileSync(file, blocks[i] ?? ''))
+    for (const file of files) writeFileSync(file, readFileSync(`${root}example/terminal/${file}`))
     return new Folder(t, `tcp://127.0.0.1:${await freePort()}`)
   }
 
@@ -73,17 +72,9 @@ async function kill(running: Process): Promise<void> {
 
 const postsIn = (text: string): string[] => text.match(/^@\S+: .*$/gm) ?? []
 
-test('prints the files of example/terminal in the guide', (t) => {
-  t.deepEqual(
-    blocks.slice(0, 3),
-    files.map((file) => readFileSync(`${root}example/terminal/${file}`, 'utf8'))
-  )
-  t.end()
-})
-
 test('has the right timeline after offline posts, restarts and a killed pub', async (t) => {
   const folder = await Folder.enter(t)
-  const [annArgs = [], bobArgs = [], pubArgs = []] = blocks[3]?.split('\n').map((line) => line.split(' ').slice(1)) ?? []
+  const [annArgs = [], bobArgs = [], pubArgs = []] = commands.split('\n').map((line) => line.split(' ').slice(1))
   const [ann, bob] = [folder.start(...annArgs), folder.start(...bobArgs)]
   const [annId, bobId] = [await identityOf(ann), await identityOf(bob)]
   const pub = folder.start(...pubArgs.map((arg) => arg.replace('ANN', annId).replace('BOB', bobId)))

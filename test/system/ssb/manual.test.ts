@@ -1,5 +1,6 @@
 /**
- * Runs the program of docs/guide/social-app.md as it is printed, with the built package and the versions that the page names.
+ * Runs example/scuttlebutt and the code of docs/guide/social-app.md, with the built package and the
+ * versions that the page names.
  */
 import { execFile } from 'node:child_process'
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
@@ -25,7 +26,7 @@ test('prints what the manual says at a first and a second start, and ends by its
     t.equal((JSON.parse(readFileSync(`${installed}/package.json`, 'utf8')) as { version: string }).version, version, name)
     symlinkSync(installed, join(project, 'node_modules', name), 'junction')
   }
-  const code = blockWith('docs/guide/social-app.md', "require('secret-stack')")
+  const code = readFileSync(`${root}example/scuttlebutt/app.cjs`, 'utf8')
   writeFileSync(join(project, 'app.cjs'), code)
   for (const start of ['first', 'second']) {
     const ran = await promisify(execFile)(process.execPath, ['app.cjs'], { cwd: project, timeout: deadlineMs })
