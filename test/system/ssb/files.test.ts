@@ -1,9 +1,10 @@
 /**
- * Runs the recipe of docs/addons/social-recipes.md as it is printed, over HTTP and with ssb-blobs.
+ * Runs the recipe for files of docs/addons/social-recipes.md and example/social, over HTTP and with
+ * ssb-blobs.
  */
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import { createRequire } from 'node:module'
 import type { AddressInfo } from 'node:net'
@@ -35,13 +36,15 @@ const load = createRequire(modules)
 const photo = randomBytes(200_000)
 const file = new Blob([photo], { type: 'image/jpeg' })
 
+const example = (name: string): string => readFileSync(join(root, 'example/social', name), 'utf8')
+
 function loadRecipe(): Recipe {
   const folder = scratchFolder()
   const files = {
-    'files.js': blockWith('docs/addons/social-recipes.md', 'const bytesMax'),
+    'files.js': example('files.js'),
     'photos.js': blockWith('docs/addons/social-recipes.md', "from './files.js'"),
-    'http.js': blockWith('docs/addons/social-recipes.md', 'function httpStorage'),
-    'blobs.js': blockWith('docs/addons/social-recipes.md', 'promisify')
+    'http.js': example('http-storage.js'),
+    'blobs.js': example('blob-storage.js')
   }
   const names = Object.keys(files)
   for (const [name, code] of Object.entries(files)) writeFileSync(join(folder, name), code)
