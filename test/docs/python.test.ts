@@ -10,7 +10,7 @@ import { lack } from '../support/lack.js'
 import { served } from '../support/requests.js'
 import { scratchFolder } from '../support/scratch.js'
 
-const page = readFileSync(new URL('../../docs/addons/without-redis.md', import.meta.url), 'utf8')
+const program = readFileSync(new URL('../../example/recipes.py', import.meta.url), 'utf8')
 const skip = lack(spawnSync('python3', ['--version']).status === 0 ? null : 'there is no python3')
 
 /** Runs a program in Python to its end; gives what it printed, and what went wrong. */
@@ -28,7 +28,6 @@ async function python(program: string): Promise<{ out: string; err: string }> {
   return { out, err }
 }
 
-const [program = ''] = [...page.matchAll(/^```python\n(.*?)^```$/gms)].map(([, text = '']) => text)
 const said = [...program.matchAll(/# prints: (.*)$/gm)].map(([, line = '']) => line)
 
 test('the Python recipe prints its documented output', { skip }, async (t) => {

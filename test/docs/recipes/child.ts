@@ -5,7 +5,7 @@ import { appendFileSync, readFileSync } from 'node:fs'
 import { journalIn } from '../../../addons/journal/open.js'
 import { createNode } from '../../../addons/entries/node.js'
 import { budget, slidingWindow } from '../../../addons/entries/kinds.js'
-import { addUp, admit, assign, charge, openDay, report, topUp, work } from './recipes.js'
+import { addUp, admit, assign, charge, openDay, report, topUp, work } from '../../../example/recipes.js'
 
 const [recipe = '', folder = '', told = '', at = '0', uri = '', host = 'worker'] = process.argv.slice(2)
 const node = createNode({
