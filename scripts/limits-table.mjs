@@ -15,6 +15,20 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 
 const units = { KiB: 2 ** 10, MiB: 2 ** 20 }
 
+/** Limits that tune the protocol. The page gives only their defaults, and an editor shows their comments. */
+const tuning = new Set([
+  'batchMessages',
+  'messagesMax',
+  'rangesMax',
+  'refusalsMax',
+  'asksMax',
+  'auditEntriesMax',
+  'auditPlacesMax',
+  'roundMs',
+  'restMs',
+  'askMs'
+])
+
 /** The comment above each limit of the interface. */
 function commentsOf(path) {
   const source = readFileSync(root + path, 'utf8')
@@ -35,18 +49,24 @@ function checkDefault(name, comment, value) {
 
 function table(path, defaults) {
   const comments = commentsOf(path)
-  const rows = Object.entries(defaults).map(([name, value]) => {
+  const rows = Object.entries(defaults).flatMap(([name, value]) => {
     const comment = comments.get(name)
     if (comment === undefined) throw new Error(`${path} says nothing about ${name}.`)
     checkDefault(name, comment, value)
+    if (tuning.has(name)) return []
     return `| \`${name}\` | ${value.toLocaleString('en-US')} | ${firstParagraph(comment).replaceAll('|', '\\|')} |`
   })
   return ['| limit | default | |', '|---|---:|---|', ...rows].join('\n')
 }
 
+const tuned = [...tuning].map((name) => `\`${name}\` (${limits[name].toLocaleString('en-US')})`).join(', ')
+const storeTable = `${
+  table('lib/base/limits.ts', limits)
+}\n\nThese limits tune the protocol, and your editor explains each: ${tuned}.`
+
 const [mode, file = `${root}docs/reference/limits.md`] = process.argv.slice(2)
 const page = readFileSync(file, 'utf8')
-const ofStores = renewed(page, 'limits', table('lib/base/limits.ts', limits))
+const ofStores = renewed(page, 'limits', storeTable)
 const right = renewed(ofStores, 'room-limits', table('addons/rooms/limits.ts', roomLimits))
 if (mode === undefined) {
   writeFileSync(file, right)
