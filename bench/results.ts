@@ -10,7 +10,7 @@ import { chartOf } from './chart.js'
 import type { Outcome } from './figures.js'
 import { headlineOf } from './headline.js'
 import type { Load } from './load.js'
-import { capacityOf, planningOf } from './planning.js'
+import { capacityOf, planningOf, unrivalledOf } from './planning.js'
 import { hasRivals, ratiosOf } from './scoreboard.js'
 
 /** The outcome of a row, and how it was measured. `version` is that of pull-gossip. */
@@ -40,6 +40,7 @@ export function renewDocs(): void {
   const parts = {
     ratios: ratiosOf(outcomes),
     planning: planningOf(outcomes),
+    unrivalled: unrivalledOf(outcomes),
     capacity: capacityOf(outcomes),
     headline: headlineOf(outcomes)
   }
