@@ -1,5 +1,5 @@
 /**
- * Writes the flags into docs/operations/cli.md, and the metrics into docs/operations/http.md, from the program itself.
+ * Writes the metrics into docs/operations/http.md, from the program itself.
  *
  *     node --import tsx scripts/program-doc.mjs
  */

@@ -1,39 +1,14 @@
 /**
- * Lists the flags and metrics of the program, and formats them as tables for the docs.
+ * Lists the metrics of the program, and formats them as tables for the docs.
  */
-import type { Command } from 'commander'
 import { ServedNode } from '../cli/host/endpoints.js'
-import { programOf } from '../cli/program.js'
 import type { PubGroups } from '../cli/groups/pub-groups.js'
 import type { InboundConnections } from '../cli/groups/inbound.js'
 import { addMetrics } from '../cli/groups/metrics.js'
 import { createNode } from '../addons/entries/node.js'
 
-type Flag = { usage: string; text: string; commands: Set<string> }
-
 /** A generated part of a page, and the name of its markers. */
 export type Table = { path: string; name: string; text: string }
-
-/** A flag of more commands than this is listed for "most" of them. */
-const commandsMax = 7
-
-/** Returns each flag once, with the top-level commands that have it. */
-export function flagsOf(commands: readonly Command[]): Flag[] {
-  const flags = new Map<string, Flag>()
-  for (const command of commands) {
-    for (const option of [command, ...command.commands].flatMap(({ options }) => options)) {
-      const description = option.description.replaceAll('\n', ' ').replace(/ \(may be repeated;.*\)/, '')
-      const usage = option.flags + (option.description.includes('may be repeated') ? '…' : '')
-      // The default of `host --host` is the name of this machine.
-      const hasDefault = ['string', 'number'].includes(typeof option.defaultValue) && option.long !== '--host'
-      const text = hasDefault ? `${description} (default: ${String(option.defaultValue)})` : description
-      const flag = flags.get(usage + text) ?? { usage, text, commands: new Set() }
-      flags.set(usage + text, flag)
-      flag.commands.add(command.name())
-    }
-  }
-  return [...flags.values()]
-}
 
 /** Returns the name and help text of each metric that a running host serves. */
 export async function metrics(): Promise<{ name: string; help: string }[]> {
@@ -58,13 +33,9 @@ export function groupMetrics(): { name: string; help: string }[] {
 
 /** Returns the current text of each generated part. */
 export async function programTables(): Promise<Table[]> {
-  const flagRows = flagsOf(programOf().commands).map(({ usage, text, commands }) => {
-    return [`\`${usage}\``, commands.size > commandsMax ? 'most' : [...commands].join(', '), text]
-  })
   const metricRows = (await metrics()).map(({ name, help }) => [`\`${name}\``, help])
   const groupRows = groupMetrics().map(({ name, help }) => [`\`${name}\``, help])
   return [
-    { path: 'docs/operations/cli.md', name: 'flags', text: tableOf(['flag', 'command', 'meaning'], flagRows) },
     { path: 'docs/operations/http.md', name: 'metrics', text: tableOf(['metric', 'meaning'], metricRows) },
     { path: 'docs/operations/http.md', name: 'group-metrics', text: tableOf(['metric', 'meaning'], groupRows) }
   ]

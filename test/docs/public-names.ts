@@ -4,9 +4,8 @@
 import { readFileSync, readdirSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type * as TypeScript from 'typescript-5'
-import { programOf } from '../../cli/program.js'
 import { limits } from '../../lib/base/limits.js'
-import { flagsOf, metrics } from '../../scripts/program-tables.js'
+import { metrics } from '../../scripts/program-tables.js'
 import { entries, root } from './pages.js'
 
 // `import` would first search the compiler's 9 MB for their exports.
@@ -67,12 +66,11 @@ function exported(): [owner: string, names: string[]][] {
   })
 }
 
-/** Returns the public names by their owner: an exported type, or a sort such as `flags`. */
+/** Returns the public names by their owner: an exported type, or a sort such as `routes`. */
 export async function publicNames(): Promise<Map<string, Set<string>>> {
   const lists: [string, string[]][] = [
     ...exported(),
     ['routes', routes()],
-    ['flags', flagsOf(programOf().commands).flatMap(({ usage }) => usage.match(/--[\w-]+/) ?? [])],
     ['limits', Object.keys(limits)],
     ['errors', caught(/\| '(ERR_\w+)'/g, readFileSync(`${root}lib/base/errors.ts`, 'utf8'))],
     ['metrics', (await metrics()).map(({ name }) => name)]
