@@ -183,7 +183,7 @@ test('detects an outdated docs/reference/errors.md, and an undocumented code', s
       /errors\.md is not what .* say; run: node scripts\/errors-doc\.mjs/
     ],
     ['lib/base/errors.ts', "| 'ERR_CUT'", "| 'ERR_CUT'\n  | 'ERR_NEW'", /base\/errors\.ts has no row for `ERR_NEW`/],
-    ['lib/base/connection-failures.ts', 'a unique name', 'its own name', /errors\.md is not what/]
+    ['lib/base/connection-failures.ts', 'speaks another version', 'speaks an older version', /errors\.md is not what/]
   ]
   for (const [path, from, to, complaint] of cases) {
     const { status, stderr } = check({ path, from, to })
