@@ -1,15 +1,14 @@
 /**
- * Runs the server and the React app of docs/addons/client.md with the installed package, in a headless Chromium.
+ * Runs the server and the React app of example/leaderboard with the installed package, in a headless Chromium.
  */
 import { once } from 'node:events'
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { build } from 'esbuild'
 import type { Page } from 'playwright-core'
 import test from 'tape'
-import { blockWith } from '../../docs/pages.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { profileOf } from '../../support/browser.js'
 import { holds, root, skip as noChromium } from '../../support/chromium.js'
@@ -21,6 +20,8 @@ import { doubleClick } from '../page/opened.js'
 
 const modules = join(root, 'test/system/runtimes/node_modules')
 const skip = noChromium || lack(existsSync(modules) ? null : 'React is not installed: npm ci --prefix test/system/runtimes')
+
+const sourceOf = (name: string): string => readFileSync(join(root, 'example/leaderboard', name), 'utf8')
 
 /** Waits until the elements of a selector have these texts, in this order. */
 async function shows(page: Page, selector: string, ...texts: string[]): Promise<void> {
@@ -34,14 +35,14 @@ test('ranks, pages and deletes players, also through a crash of the server', { s
   const journal = JSON.stringify(join(scratchFolder(), 'scores'))
   writeFileSync(
     serverFile,
-    blockWith('docs/addons/client.md', "journal: 'scores'").replace('localhost:8080', `127.0.0.1:${port}`).replace(
+    sourceOf('server.mjs').replace('localhost:8080', `127.0.0.1:${port}`).replace(
       "'scores'",
       journal
     )
   )
   const { outputFiles: [script] } = await build({
     stdin: {
-      contents: blockWith('docs/addons/client.md', 'createRoot').replace('localhost:8080', `127.0.0.1:${port}`),
+      contents: sourceOf('app.jsx').replace('localhost:8080', `127.0.0.1:${port}`),
       loader: 'jsx',
       resolveDir: folder
     },
@@ -52,7 +53,7 @@ test('ranks, pages and deletes players, also through a crash of the server', { s
   })
   const site = createServer(({ url }, response) => {
     if (url === '/app.jsx') response.writeHead(200, { 'content-type': 'text/javascript' }).end(script?.text)
-    else response.writeHead(200, { 'content-type': 'text/html' }).end(blockWith('docs/addons/client.md', '<!doctype html>'))
+    else response.writeHead(200, { 'content-type': 'text/html' }).end(sourceOf('index.html'))
   })
   await once(site.listen(0, '127.0.0.1'), 'listening')
   t.teardown(() => void site.close())
