@@ -53,7 +53,8 @@ const ownRules = {
  * for it. For a server's clients, pass no `id`, or `{ id, expected: false }`.
  *
  * A Protomux and a port can outlive a session, and get another: see `reopen`. `onEnd` is called for
- * each session.
+ * each session. If the peer has not opened the store's channel in a Protomux, `onEnd` gets
+ * `ERR_HELLO`, and the sync begins as soon as the peer calls `replicate`.
  *
  * If the store is closed or has `peersMax` streams, the carrier is closed and `onEnd` gets the
  * error. Throwing would let a visitor end a server's process.

@@ -22,11 +22,17 @@ type Wait = Parameters<NonNullable<StayConnectedOptions['onBackoff']>>[0]
 /** Dials that time out are slow, so fewer of them make up half a minute. */
 const quietTimeoutsMax = 3
 
-/** The options of `stayConnected`. The first five are those of `createStream`. */
+/**
+ * The options of `stayConnected`. The first five are those of `createStream`. The default `id` is
+ * `host`, or else `the server`.
+ */
 export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 'receive' | 'delayMs'> & Ending & {
   /** Pipes a new connection and its stream into each other, through your codec. Default: through `doubleline`. */
   pipe?: ((connection: PacingConnection, stream: Duplex<Frame, unknown>) => unknown) | undefined
-  /** Called after a failed dial or a lost connection, before the next dial. It replaces the warnings. */
+  /**
+   * Called after a failed dial or a lost connection, before the next dial. It replaces the
+   * warnings. `error` is null if the connection ended normally.
+   */
   onBackoff?: ((wait: { waitMs: number; failures: number; error: SessionError | null }) => void) | undefined
 }
 
@@ -35,6 +41,9 @@ export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 
  * Returns a function that disconnects immediately, and stops. An abort of `signal` does the same.
  *
  * `dial` opens a new connection each time: anything that `connectionOf` takes, or a promise of it.
+ * Its signal is aborted if it takes longer than `dialMs`, if the store closes, and at most
+ * 2 × `closeMs` after the connection has ended.
+ *
  * The peer is expected from the start, so `ready()` and `settled()` wait across reconnects.
  *
  * @throws GossipError `ERR_OPTION`, or `ERR_CLOSED`.
