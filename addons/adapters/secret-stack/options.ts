@@ -10,7 +10,16 @@ import type { FollowGraph } from '../../signed/follow-graph.js'
 export type PluginOptions = Omit<StoreOptions, 'host' | 'signed' | 'group' | 'net' | 'journal'> & {
   /** A name that only this store of your application has. */
   net: string
-  /** Whose changes the peer keeps. `{ hops: 2 }` asks ssb-friends for friends and their friends. A follow graph replaces that plugin. */
+  /**
+   * Whose changes the peer keeps. `{ hops: 2 }` asks ssb-friends for friends and their friends. A
+   * follow graph replaces that plugin.
+   *
+   * With `{ hops }`, `open()` waits until ssb-db2 has indexed its log. If more than `followsMax`
+   * identities are in reach, the store follows the nearest ones, and reports `ERR_FULL`.
+   *
+   * With `'all'`, this peer's own block takes effect once ssb-db2 has indexed its log, and the
+   * identities that it blocks count toward `followsMax` of the other end.
+   */
   follow: Iterable<Identity> | 'all' | { hops: number } | FollowGraph
   /** Tells the hosts of one identity apart. Default: the journal's, or a random one. */
   device?: string | undefined
