@@ -35,6 +35,10 @@ export type SignedOptions = {
   /**
    * The identities whose changes this host keeps, besides its own. The journal adds earlier calls of
    * `follow` and `block`. Whoever is missing from a list is hidden and not synced. Only `block` and `prune` delete.
+   *
+   * The journal forgets a call of `follow` once the host starts with that identity in its list, so
+   * that a later list can drop the identity. A follow graph ignores the earlier calls, and
+   * `graph.follow` ends a block that was made with one.
    */
   follow: Iterable<Identity> | 'all' | FollowGraph
   /** Tells the hosts of one identity apart: 1–10 bytes. Default: the journal's, or a random one. */
