@@ -51,6 +51,7 @@ const blockedMsMax = 5_000
  * After `commit`, Firefox ignores a failed `put`, and stores the rest. Only a large write can exceed
  * the quota in a `put`: a small one stays in memory until its end, and then fails as a whole. So a
  * large write gets no `commit`. Leaving the page then aborts it, which is better than a torn write.
+ * Safari finishes a transaction of any size only while the page is running.
  */
 const firefoxCharsMax = 200_000
 
