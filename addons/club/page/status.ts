@@ -4,7 +4,34 @@
 import type { NodeStatus } from '../../entries/browser.js'
 import { statuses, type Refusal } from '../shared/refusal.js'
 
-/** What to tell the user. docs/addons/clubs.md has the meaning of each code. */
+/**
+ * What to tell the user. Each status is listed with its tone.
+ *
+ * - `loading`, `converting` (waiting): the stored posts are being loaded, or converted from an
+ *   older format.
+ * - `other-tab` (waiting): another tab is using the account, until the user clicks into this tab.
+ * - `new` (waiting): the user must join, or open their account.
+ * - `offline` (waiting): the server cannot be reached.
+ * - `offline-unsent` (waiting): the server cannot be reached, and changes are waiting to be sent.
+ * - `not-admitted` (waiting): the server has refused the connection, and has not said why yet.
+ * - `sending`, `fetching` (waiting): changes or photos are on their way.
+ * - `synced` (good): the server has all changes and photos of this device, and this device has the
+ *   server's rows.
+ * - `deleting` (waiting): the account is being deleted.
+ * - `deleted` (waiting): the account is gone. After a reload, the status is `new`.
+ * - `uninvited` (bad): the server does not know this account, and this browser lacks the current
+ *   invitation.
+ * - `removed` (bad): the operator has removed this account.
+ * - `refused` (bad): the server refuses the login, for the reason in `value.error`.
+ * - `photo-unsent` (bad): a photo's upload has failed.
+ * - `photos-unchecked` (bad): the page could not check which photos the server has.
+ * - `full` (bad): some changes do not sync, because a store or the server's disk is full.
+ * - `stuck` (bad): some changes do not sync, for the reason in `value.error`.
+ * - `device-full` (bad): the browser cannot store changes. If `value.error` has `isStorageLost`, a
+ *   reload helps.
+ * - `lost` (bad): the browser has lost the last changes.
+ * - `failed` (bad): the store could not be opened.
+ */
 export type ClubStatus =
   | 'loading'
   | 'converting'
