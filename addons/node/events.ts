@@ -29,7 +29,8 @@ export type NodeEvents = Events & {
   reconnect: [host: string, uri: string | null]
   /**
    * A dial failed, or the link to a kept host broke. The next dial is in `waitMs`. `whom` is the
-   * host, or its address while the host is unknown.
+   * host, or its address while the host is unknown. `error` is null if the peer closed normally, or
+   * if another host answered.
    */
   backoff: [whom: string, wait: { waitMs: number; failures: number; error: SessionError | null }]
   /** A host sent a packet. */

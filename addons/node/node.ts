@@ -127,6 +127,7 @@ export class GossipNode<E extends EventMap<E> = AnyEvents, S extends Schema = Sc
   /**
    * Stops keeping a host, and closes its link. Given an address, does so for all hosts that
    * `connect` found at that address. If the other host keeps this node, it will dial again.
+   * A mesh does not reconnect the two hosts until one of them has been missing or closed.
    *
    * @throws GossipError `ERR_OPTION` if the argument is not a string.
    */
@@ -151,7 +152,11 @@ export class GossipNode<E extends EventMap<E> = AnyEvents, S extends Schema = Sc
     this.links.handle({ type: 'keep', host, isKept: yes })
   }
 
-  /** Returns the hosts that are connected or kept. */
+  /**
+   * Returns the hosts that are connected or kept. Beyond the fields of `store.peers()`, each has
+   * `uri`, `kept` (this node redials it), `keptThere` (it redials this node) and `packets` (how
+   * many are waiting).
+   */
   peers(): NodePeer[] {
     return peersOf(this.core, this.links)
   }

@@ -31,6 +31,10 @@ export type NodeOptions = Omit<CoreOptions, 'journal'> & NameOptions & {
   /**
    * The hosts to stay connected to: for each one an address, or an array of its addresses. Commas
    * may separate hosts, and blank entries are skipped, so `process.env.PEERS` works as it is.
+   *
+   * After an address with a query, give the next one with its scheme: `wss://a?t=1,wss://b?t=2`. If
+   * a query has `://` in it, use an array. If a different host answers at an address, the node
+   * stays connected to that host instead.
    */
   connect?: string | readonly (string | readonly string[])[] | undefined
   /**
