@@ -24,6 +24,21 @@ export type AdapterOptions = {
  * Returns an adapter for any number of servers: `new Server({ adapter: createAdapter(node) })`. If a
  * message cannot be sent or was missed, the node emits `error`; without a listener, the process warns.
  *
+ * - `ERR_SIZE`: a message has over 8 MiB as JSON, with binary data in base64. `ERR_FULL`: unsent
+ *   messages have reached `bufferBytesMax`, or the store is full. Only local clients get it.
+ * - `ERR_OPTION`: a message, an answer or a fetched `socket.data` has a BigInt or a circular
+ *   reference. No other server gets it, and a request times out.
+ * - `ERR_LOST`: this server has missed messages, for example after a long network split.
+ *
+ * If a server is killed, the others stop waiting for its answers after a second if they were
+ * directly connected to it, and otherwise after `heartbeatTimeout`. If it had already passed a
+ * broadcast to its clients, their acknowledgements time out. A late broadcast is delivered even if
+ * its acknowledgements have timed out, but a volatile message is dropped after a second.
+ *
+ * Unlike with the Redis adapter, `socketsJoin` and `socketsLeave` act on local sockets immediately,
+ * `io.local` with acknowledgements resolves, and an invalid Date in `serverSideEmit` or
+ * `socket.data` becomes null.
+ *
  * @throws GossipError `ERR_OPTION`, also if Socket.IO is older than 4.5, and from `new Server` with
  * `connectionStateRecovery`.
  * @example
