@@ -15,7 +15,7 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 
 const units = { KiB: 2 ** 10, MiB: 2 ** 20 }
 
-/** Limits that tune the protocol. The page gives only their defaults, and an editor shows their comments. */
+/** Limits that few users change. The page gives only their defaults, and an editor shows their comments. */
 const tuning = new Set([
   'batchMessages',
   'messagesMax',
@@ -26,7 +26,37 @@ const tuning = new Set([
   'auditPlacesMax',
   'roundMs',
   'restMs',
-  'askMs'
+  'askMs',
+  'frameDepthMax',
+  'batchBytes',
+  'comparisonsMax',
+  'unknownBytesMax',
+  'repeatsMax',
+  'changesBurstMax',
+  'strangersMax',
+  'removedBytesMax',
+  'helloMs',
+  'haveMs',
+  'pendingMax',
+  'pendingAddressMax',
+  'faultsMax',
+  'shunMs',
+  'clientBytesMax',
+  'clientPercentMax',
+  'dialsMax',
+  'dialMs',
+  'probeMs',
+  'backoffMsMin',
+  'backoffMsMax',
+  'stableMs',
+  'journalRatio',
+  'journalBytesMin',
+  'diskRetryMs',
+  'warmMs',
+  'turnMs',
+  'optionsMs',
+  'sessionsMax',
+  'queuedMax'
 ])
 
 /** The comment above each limit of the interface. */
@@ -56,17 +86,15 @@ function table(path, defaults) {
     if (tuning.has(name)) return []
     return `| \`${name}\` | ${value.toLocaleString('en-US')} | ${firstParagraph(comment).replaceAll('|', '\\|')} |`
   })
-  return ['| limit | default | |', '|---|---:|---|', ...rows].join('\n')
+  const others = Object.entries(defaults).filter(([name]) => tuning.has(name))
+    .map(([name, value]) => `\`${name}\` (${value.toLocaleString('en-US')})`)
+  const rest = `You will rarely change the other limits, and your editor explains each: ${others.join(', ')}.`
+  return ['| limit | default | |', '|---|---:|---|', ...rows, '', rest].join('\n')
 }
-
-const tuned = [...tuning].map((name) => `\`${name}\` (${limits[name].toLocaleString('en-US')})`).join(', ')
-const storeTable = `${
-  table('lib/base/limits.ts', limits)
-}\n\nThese limits tune the protocol, and your editor explains each: ${tuned}.`
 
 const [mode, file = `${root}docs/reference/limits.md`] = process.argv.slice(2)
 const page = readFileSync(file, 'utf8')
-const ofStores = renewed(page, 'limits', storeTable)
+const ofStores = renewed(page, 'limits', table('lib/base/limits.ts', limits))
 const right = renewed(ofStores, 'room-limits', table('addons/rooms/limits.ts', roomLimits))
 if (mode === undefined) {
   writeFileSync(file, right)
