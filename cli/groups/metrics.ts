@@ -22,7 +22,7 @@ export function metricsRoute(groups: PubGroups, inbound: InboundConnections, exp
 }
 
 /** Defines the metrics that a pub of groups adds to those of every host. */
-export function addMetrics(add: Add, groups: PubGroups, inbound: InboundConnections): void {
+function addMetrics(add: Add, groups: PubGroups, inbound: InboundConnections): void {
   pubMetrics(add, groups, inbound)
   roomMetrics(add, groups)
 }

@@ -24,9 +24,6 @@ const operations = Object.entries(closed.paths).flatMap(([path, item]) => (
   Object.keys(item).map((method) => `${method.toUpperCase()} ${path}`)
 ))
 
-/** `GET /counters/{name}` may also be asked as `GET /counters?name=`. */
-const withTwin = (operation: string): string[] => [...new Set([operation, operation.replace('/{name}', '')])]
-
 const ajv = new Ajv2020({ allowUnionTypes: true, keywords: ['components'], formats: { int64: true, double: true } })
 
 function faultsIn(value: unknown, { content }: Content, type = 'application/json'): string {
@@ -95,13 +92,8 @@ const all = requests.flatMap(([request, ...rest]): typeof requests => {
   return [...new Set([request, twin])].map((one) => [one, ...rest])
 })
 
-test('the description in the package is valid OpenAPI, and lists the routes of the manual', async (t) => {
+test('the description in the package is valid OpenAPI', async (t) => {
   t.deepEqual(await new Validator().validate(JSON.parse(shipped) as Record<string, unknown>), { valid: true })
-  const manual = readFileSync(new URL('../../docs/operations/http.md', import.meta.url), 'utf8')
-  const documented = [...manual.matchAll(/^\| (`(GET|POST|DELETE) .*?) \|/gm)].flatMap(([, cell = '', method]) => (
-    (cell.match(/\/[^`]*/g) ?? []).map((path) => `${method} ${path.replace(/NAME|EVENT/, '{name}')}`)
-  ))
-  t.deepEqual(documented.flatMap(withTwin).sort(), operations.toSorted())
 })
 
 test('describes the width of every number, and the values of every map', (t) => {

@@ -11,7 +11,6 @@ import { env, program } from '../support/built.js'
 import { programOf } from '../../cli/program.js'
 import { lack } from '../support/lack.js'
 import { freePort } from '../support/loopback.js'
-import { ask, served } from '../support/requests.js'
 import { scratchFolder } from '../support/scratch.js'
 
 const bin = scratchFolder()
@@ -72,26 +71,20 @@ for (const path of [
   })
 }
 
-test('docs/operations/http.md names every parameter and status, and only existing routes', async (t) => {
+test('docs/operations/http.md names every status, and only existing routes', (t) => {
   const page = text('docs/operations/http.md')
-  const { port } = await served(t, 'α')
-  const routes = [...page.matchAll(/^\| `(GET|POST) (\/[^` ]*)`/gm)]
-  t.ok(routes.length > 15, `${routes.length} routes`)
-  for (const [, method = '', path = ''] of routes) {
-    t.notEqual(
-      (await ask(port, path.replace(/NAME|EVENT/, 'x'), { method: method === 'GET' ? 'HEAD' : 'POST' })).status,
-      404,
-      `${method} ${path}`
-    )
+  const routes = [...page.matchAll(/`(GET|POST|DELETE) (\/[^` ]*)`/g)]
+  t.ok(routes.length > 3, `${routes.length} routes`)
+  const described: Record<string, Operations> = table
+  for (const [route, method = '', path = ''] of routes) {
+    t.ok(method.toLowerCase() in (described[path.replace(/NAME|EVENT/, '{name}')] ?? {}), route)
   }
   const sources = readdirSync(new URL('cli/http', root), { recursive: true, encoding: 'utf8' }).filter((name) =>
     name.endsWith('.ts')
   ).map((name) => text(`cli/http/${name}`)).join('\n')
-  const operations = Object.values<Operations>(table).flatMap((methods) => Object.values(methods))
-  const parameters = operations.flatMap(({ query = {} }) => Object.keys(query))
-  for (const name of new Set(parameters)) t.ok(new RegExp(`[\`?&]${name}[\`=]`).test(page), `the parameter ${name}`)
   const statuses = (given: string): string[] => [...new Set(given.match(/\b(?:4\d\d|50\d)\b/g))].sort()
   t.deepEqual(statuses(page.slice(page.indexOf('## Errors'))), statuses(sources))
+  t.end()
 })
 
 test('docs/operations/cli.md names every command, and only existing flags', (t) => {

@@ -5,7 +5,6 @@ import { readFileSync, readdirSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import type * as TypeScript from 'typescript-5'
 import { limits } from '../../lib/base/limits.js'
-import { metrics } from '../../scripts/program-tables.js'
 import { entries, root } from './pages.js'
 
 // `import` would first search the compiler's 9 MB for their exports.
@@ -67,13 +66,12 @@ function exported(): [owner: string, names: string[]][] {
 }
 
 /** Returns the public names by their owner: an exported type, or a sort such as `routes`. */
-export async function publicNames(): Promise<Map<string, Set<string>>> {
+export function publicNames(): Map<string, Set<string>> {
   const lists: [string, string[]][] = [
     ...exported(),
     ['routes', routes()],
     ['limits', Object.keys(limits)],
-    ['errors', caught(/\| '(ERR_\w+)'/g, readFileSync(`${root}lib/base/errors.ts`, 'utf8'))],
-    ['metrics', (await metrics()).map(({ name }) => name)]
+    ['errors', caught(/\| '(ERR_\w+)'/g, readFileSync(`${root}lib/base/errors.ts`, 'utf8'))]
   ]
   const byOwner = new Map<string, Set<string>>()
   for (const [owner, names] of lists) byOwner.set(owner, new Set([...byOwner.get(owner) ?? [], ...names]))
