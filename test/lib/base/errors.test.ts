@@ -180,10 +180,10 @@ test('detects an outdated docs/reference/errors.md, and an undocumented code', s
       'docs/reference/errors.md',
       '| `ERR_CUT` |',
       '| `ERR_CUT`|',
-      /errors\.md is not what .* say; run: node scripts\/errors-doc\.mjs/
+      /errors\.md is not what .* says; run: node scripts\/errors-doc\.mjs/
     ],
     ['lib/base/errors.ts', "| 'ERR_CUT'", "| 'ERR_CUT'\n  | 'ERR_NEW'", /base\/errors\.ts has no row for `ERR_NEW`/],
-    ['lib/base/connection-failures.ts', 'speaks another version', 'speaks an older version', /errors\.md is not what/]
+    ['lib/base/errors.ts', 'ended inside a frame', 'ended within a frame', /errors\.md is not what/]
   ]
   for (const [path, from, to, complaint] of cases) {
     const { status, stderr } = check({ path, from, to })
@@ -208,7 +208,7 @@ test('uses every code, and documents exactly the codes that have a cause', (t) =
     if (new RegExp(`\\b${name}\\(\\{[^\\n]*\\bcause \\}`).test(source)) caused.add(code)
   }
   for (const code of caught(/byeError\(byes, '(\w+)'.*\bcause\b/g, source)) caused.add(code)
-  const said = caught(/`(ERR_[A-Z]+)`/g, /^`cause` carries .*?\n\n/ms.exec(text('docs/reference/errors.md'))?.[0] ?? '')
+  const said = caught(/`(ERR_[A-Z]+)`/g, /`cause` carries .*?\*\//s.exec(text('lib/base/errors.ts'))?.[0] ?? '')
   t.deepEqual([...caused].sort(), said.sort(), 'with a cause')
   t.end()
 })
