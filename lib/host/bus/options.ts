@@ -37,7 +37,10 @@ export type BusOptions = HearOptions & Omit<CoreOptions, 'host' | 'net' | 'numbe
   channel?: string | undefined
   /** A peer is disconnected after this many milliseconds of silence. Default 60 s. */
   timeout?: number | undefined
-  /** Milliseconds between acknowledgements of received events. Default 1 s, or 50 ms where connections form a cycle. */
+  /**
+   * Milliseconds between acknowledgements of received events. Default 1 s, or 50 ms where connections
+   * form a cycle. In a cycle, a value above 175 makes events travel over several routes.
+   */
   acknowledgeInterval?: number | undefined
   /**
    * The maximum number of open streams. Beyond it, `createStream` throws `ERR_PEERS`. Default
