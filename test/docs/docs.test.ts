@@ -23,7 +23,7 @@ const languages = ['ts', 'sh', 'text']
 const checkedElsewhere: Record<string, string[]> = {
   'README.md': ['js', 'html'], // test/system/streams/readme.test.ts
   'docs/addons/budgets.md': ['js'], // test/system/crowded/browser-node.test.ts
-  // test/system/crowded/browser-node.test.ts, test/system/runtimes/leaderboard.test.ts
+  // test/system/crowded/browser-node.test.ts
   'docs/addons/client.md': ['js', 'html', 'jsx'],
   'docs/addons/clubs.md': ['js', 'html'], // test/system/page/club-recipes.test.ts
   'docs/addons/frameworks.md': ['js', 'vue'], // test/release/frameworks; React also in test/system/runtimes
@@ -34,8 +34,8 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/addons/rooms.md': ['jsx'], // test/system/page/rooms.test.ts
   'docs/addons/social-recipes.md': ['js'], // test/system/ssb/accounts.test.ts, test/system/ssb/files.test.ts
   'docs/addons/transports.md': ['js'], // test/system/streams/manual.test.ts
-  // python.test.ts, sharing.test.ts, test/system/adapters/without-redis.test.ts, test/system/runtimes
-  'docs/addons/without-redis.md': ['python', 'js', 'jsx'],
+  // sharing.test.ts, test/system/adapters/without-redis.test.ts, test/system/runtimes
+  'docs/addons/without-redis.md': ['js', 'jsx'],
   'docs/guide/choosing.md': ['js'], // test/system/crowded/browser-node.test.ts
   'docs/guide/clocks.md': ['js'], // test/system/crowded/browser-node.test.ts
   // test/system/ssb/manual.test.ts, terminal-app.test.ts, test/system/page/strangers-guide.test.ts, test/system/ssb
