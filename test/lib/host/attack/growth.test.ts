@@ -170,9 +170,9 @@ for (const [title, cellOf] of Object.entries(cells)) {
 
 /** What still grows too fast in an unsigned store. docs/reference/threat-model.md says so. */
 const knownLarge: Record<string, string[]> = {
-  falling: ['-register writers', 'distinct writers'],
+  falling: ['-register writers'],
   equal: [],
-  shuffled: ['-register writers', 'distinct writers']
+  shuffled: ['-register writers']
 }
 
 for (const [order, numbersOf] of Object.entries(orders)) {
