@@ -81,6 +81,7 @@ export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
   /**
    * Returns the live view of the rows whose field equals `key`, or is an array with it. Null also finds a
    * missing field and an empty array. The same arguments give the same handle, so a render may call it.
+   * Opening a view blocks if the same list has a view on that field with another schema.
    *
    * @throws GossipError `ERR_OPTION` unless `key` is a string, a number, a boolean or null.
    */

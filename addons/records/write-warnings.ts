@@ -29,7 +29,11 @@ export class WriteWarnings {
 
   constructor(private readonly port: Port) {}
 
-  /** Call it for a keyed row that exists or was deleted, and so is not stored. It throws if that loses a row. */
+  /**
+   * Call it for a keyed row that exists or was deleted, and so is not stored. It throws if that
+   * loses a row. A different row from an earlier run or from another host just stays, unless its
+   * key is blank, because a new release may have reworded a default row.
+   */
   skipped(insert: Insert): void {
     const { port } = this
     const { prefix, name, key } = insert

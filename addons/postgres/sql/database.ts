@@ -108,6 +108,7 @@ export class Database {
   /**
    * Frees the locks of servers that have vanished between a write and its last message, which asks for
    * the commit. No timeout of PostgreSQL 15 covers that wait. Such a write was never confirmed.
+   * All servers need the same database user, so that they may end each other's connections.
    */
   async #endAbandonedWrites(lane: Lane): Promise<void> {
     const text =

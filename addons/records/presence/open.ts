@@ -21,6 +21,10 @@ const placesByPort = /* @__PURE__ */ new WeakMap<Port, Places>()
  * Returns the live list of who is at a place, such as `'here/'`. The same arguments give the same
  * handle, so a render may call it. A schema types `who`, and leaves out the entries that it rejects.
  *
+ * If clocks differ by minutes or more, an entry is listed only after two of its heartbeats, which
+ * can take a minute. A client's `list` goes by the entries' expiries, so it may miss a store whose
+ * clock is wrong, or still show that store after a crash.
+ *
  * @throws GossipError `ERR_OPTION` if an argument is not valid, or the store lacks registers.
  * @example
  * ```ts
