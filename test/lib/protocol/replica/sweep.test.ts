@@ -194,7 +194,7 @@ test('does not keep the process alive for names that will expire', slow, async (
     store.set('s').add('x', { expire: Date.now() + 1_000_000 })
     console.log(store.names().length, 'names')
   `
-  const program = new Program(t, '--input-type=module', '--eval', code)
+  const program = new Program(t, '--import=tsx', '--input-type=module', '--eval', code)
   t.deepEqual([await program.end, program.out], [{ code: 0, signal: null }, '2 names\n'])
   t.end()
 })
