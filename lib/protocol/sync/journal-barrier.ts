@@ -9,6 +9,7 @@
 import type { Frame } from '../wire/message.js'
 import type { Log } from '../log/log.js'
 import type { JournalWriter } from '../persistence/writer.js'
+import type { Session } from './session.js'
 
 export class JournalBarrier {
   /** Frames that were built in one state of the log; null if none wait. */
@@ -44,6 +45,23 @@ export class JournalBarrier {
     this.waiting = { frames, end, moves }
     for (let next: Frame | null | undefined = frame; next; next = more?.()) frames.push(next)
     return this.take()
+  }
+
+  /**
+   * Returns the waiting frame once the journal is written. Until then, returns only frames that
+   * reveal nothing about the log.
+   */
+  next({ counts, heartbeat, extension, afterSilence, sender }: Session, now: number): Frame | null {
+    const frame = this.take()
+    // The peer sent a request while this frame waited. It would take the frame's claim for the
+    // answer, so remove the claim. A new one follows.
+    if (sender.backlog.heldBack.isClaimDue && frame !== null && 'a' in frame && frame.y !== 'these' && frame.wait !== true) {
+      delete frame.y
+      delete frame.p
+    }
+    // The first frame is the hello, and nothing may be sent before it.
+    if (frame !== null || counts.framesOut === 0) return frame
+    return now >= heartbeat.dueAt ? sender.ping(now) : afterSilence.next(now) ?? extension?.next(now) ?? null
   }
 
   /** Returns the next waiting frame, if it may be sent now. */
