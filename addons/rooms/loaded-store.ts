@@ -22,6 +22,7 @@ import type { HostClock } from './loads/host-clock.js'
 import { SlicedLoader } from '../../lib/host/core/sliced-loader.js'
 import { StartState } from './loads/start-state.js'
 import { RoomSession, type RoomSessionOptions } from './room-session.js'
+import { rekey } from '../../lib/protocol/sync/access/rekey.js'
 
 export { emptyDigest } from './loads/digest.js'
 export { HostClock } from './loads/host-clock.js'
@@ -174,8 +175,7 @@ export class LoadedStore {
 
   /** Like `rekey`, but can also add or remove the key. */
   setKey(key: Key | readonly Key[] | undefined): void {
-    this.core.replica.accessControl.setHandshake(key === undefined ? null : handshakesOf(key, this.core.random))
-    for (const session of [...this.core.replica.sessions]) session.rekey()
+    rekey(this.core.replica, key === undefined ? null : handshakesOf(key, this.core.random))
   }
 
   /** Calls `tell` for each change that is stored, in the middle of the write. `tell` must not throw. */

@@ -16,8 +16,9 @@
  * Names that begin with `_server/` are for servers only, whatever `read` and `write` allow.
  */
 import type { Json } from '../../../base/json.js'
-import type { Change } from '../../log/change.js'
-import type { Author } from '../../log/author.js'
+import { isBelowValue } from '../../kinds/register.js'
+import { planned, type Change } from '../../log/change.js'
+import { readAuthor, type Author } from '../../log/author.js'
 import { isMarkerKind, unmarked } from '../../log/marker-names.js'
 import { isServerName } from '../../log/server-names.js'
 import type { Incoming } from '../../replica/incoming.js'
@@ -57,7 +58,7 @@ export class AccessControl {
     public authorize: PermitOf = () => null
   ) {}
 
-  /** Open sessions keep their keys until their `rekey` is called. */
+  /** Open sessions keep their keys; `rekey` also replaces those. */
   setHandshake(handshake: (() => Handshake) | null): void {
     this.handshake = handshake
   }
@@ -211,6 +212,22 @@ export class Permit {
     return this.#judgesContent ? this.#allowsContent(replica, change) : this.canWrite(author, kind, text, {})
   }
 
+  /** Returns what becomes of a change that the peer may not send; null if it may. */
+  rejectChange(replica: Replica, change: Incoming): 'right' | 'duplicate' | null {
+    if (this.canSendChange(replica, change)) return null
+    if (!this.allows('read', unmarked(change.kind.kind), change.text) || !isNeedless(replica, change)) return 'right'
+    // Only its own host may say that an author has used a seq.
+    if (change.author.host === this.host && change.author.movedAt > 0) replica.note(change.author, change.seq)
+    return 'duplicate'
+  }
+
+  /** Whether the peer may forward a write to that name by an author of another host. */
+  canRelay(author: string, kind: string, name: string): boolean {
+    // A signed store refuses the server names of other identities, whatever the permit says.
+    const host = isServerName(name) ? undefined : readAuthor(author)?.host
+    return host !== undefined && host !== this.host && this.canWrite({ host }, kind, name)
+  }
+
   /** Whether the peer may write a change of that author to that name. By default, any marker counts as a deletion. */
   canWrite({ host }: Pick<Author, 'host'>, kind: string, name: string, content = isMarkerKind(kind) ? deletion : {}): boolean {
     const write = { kind: unmarked(kind), name, author: host, ...content }
@@ -278,4 +295,18 @@ export class Permit {
     if (typeof relay === 'boolean') return relay
     return typeof relay === 'function' ? relay(host) : relay.includes(host)
   }
+}
+
+/**
+ * Whether a change adds nothing to the stored cells. It is then ignored instead of refused: a vector
+ * ends at an author's last live change, so a peer that returns sends the dropped ones above that again.
+ */
+function isNeedless({ log: { names }, nameRules }: Replica, { kind, author, seq, text, part, expire, body }: Incoming): boolean {
+  // A set would have to be searched for each forbidden clear.
+  const kept = nameRules.mergesAuthors && kind.kind !== 'set' ? kind.decode(body, part) : undefined
+  if (kept === undefined) return false
+  if (kind.kind === '-register' && isBelowValue(names.find('register', text), kept)) return true
+  const name = names.find(kind.kind, text)
+  const change = name && { ...planned(author, name, part, expire, kept), seq }
+  return change !== undefined && kind.superseded?.(change).includes(change) === true
 }

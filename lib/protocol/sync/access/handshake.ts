@@ -8,6 +8,7 @@
  * Later messages are not protected. If an attacker could alter them, the stream needs TLS
  * (spec/access.md, "The network key").
  */
+import { keyOnlyHere, noProof, wrongKey } from '../../../base/connection-failures.js'
 import { encoder } from '../../../base/json.js'
 import { hmac, isSameCode } from '../../../base/hmac.js'
 import { bytesOf } from '../../../base/utf8.js'
@@ -28,10 +29,14 @@ export type Lock = {
 /** The prefix of each proof's input, so that no other use of the key yields a valid proof. */
 const purpose = 'pull-gossip key 1'
 
+const failures = { keyOnlyHere, noProof, wrongKey }
+
 /** The public members of `Handshake`, so that the proof of a signed host can take its place. */
 export type SessionHandshake = Pick<Handshake, keyof Handshake>
 
 export class Handshake {
+  /** How a handshake can fail. The session takes these from here, so that only hosts with a key load them. */
+  readonly failures = failures
   readonly nonce = this.lock.nonce()
   /** The hello of this host and that of the peer; each is null until it exists. */
   ours: Greeting | null = null
