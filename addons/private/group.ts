@@ -9,7 +9,7 @@ import type { GroupPart, Encryption } from '../../lib/host/core/group-part.js'
 import type { LoadOptions } from '../../lib/host/core/loader.js'
 import { chosenStamps, type CoreOptions } from '../../lib/host/core/options.js'
 import type { Cautions } from '../../lib/protocol/replica/replica-options.js'
-import { Anchors, checkMember, memberRules } from './anchors/index.js'
+import { Anchors, checkMember, memberRules, ownWritesLast } from './anchors/index.js'
 import { BoxedSession } from './boxed-session.js'
 import { Boxes } from './boxes.js'
 import type { Cipher, CipherKeys } from './cipher.js'
@@ -95,9 +95,9 @@ export class Group extends Shown implements GroupPart {
   }
 
   /** @internal Returns the same group, for a device that writes as several hosts. */
-  withOwnHosts(isOwnHost: Cautions['isOwnHost']): Group {
+  withOwnHosts(isOwnHost: (host: string) => boolean): Group {
     const { ticket, boxes, rules } = this.keys()
-    return new Group(this.room, ticket, boxes, { ...rules, isOwnHost })
+    return new Group(this.room, ticket, boxes, { ...rules, catchUpOrder: ownWritesLast(isOwnHost) })
   }
 
   /** @internal */

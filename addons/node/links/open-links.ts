@@ -11,6 +11,7 @@ import type { Connection } from '../../../lib/transport/connection.js'
 import { pipeFrames } from '../../../lib/protocol/wire/pipe.js'
 import type { Links } from './links.js'
 import { LinkSessionExtension } from './session-extension.js'
+import { beginLink } from '../../../lib/host/core/streams.js'
 
 /** A draining link still sends the packets that are queued for its host, and then closes. */
 export type OpenLink = {
@@ -67,7 +68,7 @@ export class OpenLinks {
       delayMs: 0,
       extension
     }
-    const { session, stream } = this.core.streams.beginLink(options, {
+    const { session, stream } = beginLink(this.core, options, {
       onEnd: (error) => this.links.ended(link, { error, left: session.left, mirrored: session.mirrored }),
       onDone: () => this.#remove(link),
       farEnd: link.uri === null ? 'visitor' : 'server'

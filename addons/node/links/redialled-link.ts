@@ -15,6 +15,7 @@ import { needsLastDial } from '../../../lib/host/waits/graceful-close.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'
 import { Redial, type DialledLink, type RedialOwner } from './redial.js'
 import { probe } from '../browser/link-probe.js'
+import { beginLink } from '../../../lib/host/core/streams.js'
 
 type SessionLink = DialledLink & { readonly session: Session }
 
@@ -102,7 +103,7 @@ export class RedialledLink {
   #open(onEnd: (error: Error | null) => void): SessionLink {
     const { core, core: { time }, id, owner } = this
     const options = { ...sessionOptions({ ...owner.options, id, expected: false }), role: () => 'dials' as const }
-    const { session, stream } = core.streams.beginLink(options, {
+    const { session, stream } = beginLink(core, options, {
       onEnd: (error) => {
         const { peer } = session
         // An `id` may be the peer's own name, which the close must still wait for.

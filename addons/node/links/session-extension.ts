@@ -17,6 +17,8 @@ import type { Frame, LinkMessage as LinkFrame } from '../../../lib/protocol/wire
 import type { Parsed } from '../../../lib/protocol/wire/parse.js'
 import { canCarry } from '../packets/channel.js'
 import type { Links } from './links.js'
+import { PacketDrain } from '../../../lib/protocol/sync/packet-drain.js'
+import type { Session } from '../../../lib/protocol/sync/session.js'
 
 /**
  * After this many unconfirmed packets, a ping is sent at once, so that the outbox does not fill up.
@@ -48,6 +50,10 @@ export class LinkSessionExtension implements Extension {
 
   attach(session: Session): void {
     this.session = session
+  }
+
+  drainOf(session: Session): PacketDrain {
+    return new PacketDrain(session)
   }
 
   next(now: number): Frame | null {

@@ -23,7 +23,7 @@ import type { Name } from '../../log/names.js'
 import type { VectorEntry } from '../../wire/parse.js'
 import type { AckSender } from '../vectors/ack-sender.js'
 import type { Batch } from './batch.js'
-import { authorsInOrder, SharedOrder } from './catch-up-order.js'
+import { SharedOrder } from './catch-up-order.js'
 import { FullPass, startsMax } from './full-pass.js'
 import { HeldBackChanges } from '../mesh/held-back-changes.js'
 import { canLead, isPeersOwn, newestFeature, roundsOf, type Round } from './newest-first.js'
@@ -125,7 +125,9 @@ export class Backlog {
     this.#setPass(null)
     this.#lastPass = null
     this.#catchUp.clear()
-    for (const author of authorsInOrder(this.session)) {
+    const { peer, replica: { cautions, own } } = this.session
+    const authors = (peer ?? this.log).everyAuthor()
+    for (const author of cautions.catchUpOrder?.(authors, own) ?? authors) {
       if (this.session.peer?.wants(author) !== false) this.#serve(this.#catchUp, author, vector.get(author)?.have ?? 0, null)
     }
     this.#beginCatchUp()
@@ -140,7 +142,7 @@ export class Backlog {
   noteGotElsewhere(entries: readonly VectorEntry[] | undefined): void {
     const { peer, replica: { cautions, own } } = this.session
     if (entries === undefined || peer === null) return
-    if (this.#catchUp.size > 0 && !cautions.sendsOwnLast) this.#order ??= new SharedOrder(this.#catchUp.keys(), own.id)
+    if (this.#catchUp.size > 0 && cautions.catchUpOrder === null) this.#order ??= new SharedOrder(this.#catchUp.keys(), own.id)
     for (const entry of entries) {
       const author = peer.asked(entry)?.author
       // A peer that lists changes which this host never wrote may have got forged ones under the real seqs.

@@ -6,18 +6,6 @@ import type { Author } from '../../log/author.js'
 import { hashFrom, scrambled } from '../../log/hash-lanes.js'
 import type { Session } from '../session.js'
 
-/** Returns the authors in the log's order. With `sendsOwnLast`, this host's lives come last, the oldest first. */
-export function authorsInOrder({ peer, replica }: Session): Iterable<Author> {
-  const { cautions, own } = replica
-  const all = (peer ?? replica.log).everyAuthor()
-  if (!cautions.sendsOwnLast) return all
-  const isOwn = ({ host }: Author): boolean => host === own.host || cautions.isOwnHost(host)
-  const authors = [...all]
-  const others = authors.filter((author) => !isOwn(author))
-  const lives = authors.filter(isOwn).sort((a, b) => (a.life < b.life ? -1 : 1))
-  return [...others, ...lives]
-}
-
 /**
  * The order of a catch-up that other hosts send too. It begins shuffled, and a writer moves to the end
  * when another host has sent some of its changes. So each host sends another part, and none waits.
