@@ -18,7 +18,6 @@ import type { Parsed } from '../../../lib/protocol/wire/parse.js'
 import { canCarry } from '../packets/channel.js'
 import type { Links } from './links.js'
 import { PacketDrain } from '../../../lib/protocol/sync/packet-drain.js'
-import type { Session } from '../../../lib/protocol/sync/session.js'
 
 /**
  * After this many unconfirmed packets, a ping is sent at once, so that the outbox does not fill up.

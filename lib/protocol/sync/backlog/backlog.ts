@@ -128,7 +128,7 @@ export class Backlog {
     const { peer, replica: { cautions, own } } = this.session
     const authors = (peer ?? this.log).everyAuthor()
     for (const author of cautions.catchUpOrder?.(authors, own) ?? authors) {
-      if (this.session.peer?.wants(author) !== false) this.#serve(this.#catchUp, author, vector.get(author)?.have ?? 0, null)
+      if (peer?.wants(author) !== false) this.#serve(this.#catchUp, author, vector.get(author)?.have ?? 0, null)
     }
     this.#beginCatchUp()
   }

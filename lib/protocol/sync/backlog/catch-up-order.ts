@@ -1,10 +1,9 @@
 /**
- * Orders the authors of a catch-up (backlog.ts).
+ * Orders the authors of a catch-up that several hosts send (backlog.ts).
  */
 import type { LazyMap } from '../../../base/lazy.js'
 import type { Author } from '../../log/author.js'
 import { hashFrom, scrambled } from '../../log/hash-lanes.js'
-import type { Session } from '../session.js'
 
 /**
  * The order of a catch-up that other hosts send too. It begins shuffled, and a writer moves to the end
