@@ -10,7 +10,7 @@ import { chartOf } from './chart.js'
 import type { Outcome } from './figures.js'
 import { headlineOf } from './headline.js'
 import type { Load } from './load.js'
-import { capacityOf, planningOf, unrivalledOf } from './planning.js'
+import { capacityOf, planningOf } from './planning.js'
 import { hasRivals, ratiosOf } from './scoreboard.js'
 
 /** The outcome of a row, and how it was measured. `version` is that of pull-gossip. */
@@ -40,7 +40,6 @@ export function renewDocs(): void {
   const parts = {
     ratios: ratiosOf(outcomes),
     planning: planningOf(outcomes),
-    unrivalled: unrivalledOf(outcomes),
     capacity: capacityOf(outcomes),
     headline: headlineOf(outcomes)
   }
@@ -55,6 +54,11 @@ export function renewDocs(): void {
     }
     writeFileSync(page, text)
   }
+}
+
+/** Returns the rows whose recorded result is of another version. */
+export function rowsNotOf(version: string): string[] {
+  return readResults().filter((result) => result.version !== version).map(({ row }) => row)
 }
 
 function readResults(): Result[] {

@@ -2,20 +2,6 @@
  * What the bench uses of rivals, so that it is checked whether or not they are installed.
  */
 
-declare module 'msgpackr' {
-  export class Packr {
-    encode(value: unknown): Uint8Array
-    decode(bytes: Uint8Array): unknown
-  }
-}
-
-declare module 'cbor-x' {
-  export class Encoder {
-    encode(value: unknown): Uint8Array
-    decode(bytes: Uint8Array): unknown
-  }
-}
-
 declare module 'axon' {
   type Socket = {
     server: { address(): { port: number } }
@@ -168,18 +154,6 @@ declare module 'tinybase/synchronizers' {
   ): { startSync(): Promise<unknown> }
 }
 
-declare module 'zeromq' {
-  export class Push {
-    readonly lastEndpoint: string | null
-    bind(address: string): Promise<void>
-    send(message: string): Promise<void>
-  }
-  export class Pull implements AsyncIterable<Uint8Array[]> {
-    connect(address: string): void
-    [Symbol.asyncIterator](): AsyncIterator<Uint8Array[]>
-  }
-}
-
 declare module '@automerge/automerge' {
   export class Counter {
     constructor(n: number)
@@ -201,7 +175,7 @@ declare module '@automerge/automerge' {
   ): [Doc, SyncState, null]
 }
 
-declare module 'nats' {
+declare module '@nats-io/transport-node' {
   export type NatsConnection = {
     publish(subject: string, payload: string): void
     subscribe(subject: string, options: { callback: (error: Error | null, message: { string(): string }) => void }): unknown
@@ -227,50 +201,6 @@ declare module 'rate-limit-redis' {
     init(options: { windowMs: number }): Promise<void>
     increment(key: string): Promise<unknown>
   }
-}
-
-declare module '@libp2p/gossipsub' {
-  export const StrictNoSign: 'StrictNoSign'
-  export function gossipsub(
-    options: { globalSignaturePolicy?: 'StrictNoSign'; msgIdFn?: (message: { data: Uint8Array }) => Uint8Array }
-  ): unknown
-}
-
-declare module '@libp2p/identify' {
-  export function identify(): unknown
-}
-
-declare module '@libp2p/noise' {
-  export function noise(): unknown
-}
-
-declare module '@libp2p/plaintext' {
-  export function plaintext(): unknown
-}
-
-declare module '@libp2p/tcp' {
-  export function tcp(): unknown
-}
-
-declare module '@libp2p/yamux' {
-  export function yamux(): unknown
-}
-
-declare module '@multiformats/multiaddr' {
-  export type Multiaddr = { toString(): string }
-  export function multiaddr(text: string): Multiaddr
-}
-
-declare module 'libp2p' {
-  import type { Multiaddr } from '@multiformats/multiaddr'
-  type PubSub = {
-    addEventListener(event: 'message', tell: (event: { detail: { data: Uint8Array } }) => void): void
-    subscribe(topic: string): void
-    getSubscribers(topic: string): unknown[]
-    publish(topic: string, data: Uint8Array): Promise<unknown>
-  }
-  export type Node = { services: { pubsub: PubSub }; getMultiaddrs(): Multiaddr[]; dial(to: Multiaddr): Promise<unknown> }
-  export function createLibp2p(options: object): Promise<Node>
 }
 
 declare module '@automerge/automerge-repo' {

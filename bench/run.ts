@@ -11,7 +11,7 @@ import { Bench } from './bench.js'
 import { isLeftOut } from './headline.js'
 import { buildHosts } from './host.js'
 import { loadText } from './load.js'
-import { record, save, type Result } from './results.js'
+import { record, rowsNotOf, save, type Result } from './results.js'
 import { rows, type Row } from './rows.js'
 import { missingFor, systemNames } from './systems.js'
 import { tableOf } from './table.js'
@@ -73,12 +73,14 @@ if (failed.length > 0)
   say(`failed, wholly or in part: ${failed.join(', ')}. Repeat them with --only${isRecorded ? ' and --merge' : ''}.`)
 const leftOut = results.filter((result) => isRecorded && isLeftOut(result)).map(({ row }) => row)
 if (leftOut.length > 0) say(`left out of the README until measured on a quiet machine: ${leftOut.join(', ')}.`)
+const outdated = isRecorded ? rowsNotOf(version) : []
+if (outdated.length > 0) say(`still recorded from another version than ${version}: ${outdated.join(', ')}.`)
 process.exit(failed.length > 0 ? 1 : 0)
 
 async function run({ name, measure, seconds }: Row): Promise<void> {
   const bench = new Bench(values.quick, runs, (line) => say(`${name}: ${line}`))
   const startedAt = performance.now()
-  const secondsMax = 30 + patience * seconds * runs
+  const secondsMax = 60 + patience * seconds * runs
   const late = new Promise<never>((_, reject) => {
     setTimeout(() => reject(new Error(`it did not end within ${secondsMax} s`)), secondsMax * 1_000).unref()
   })

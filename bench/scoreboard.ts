@@ -24,8 +24,7 @@ const contests: Record<string, Contest> = {
   store: { title: 'Changes from one host to another, on different names', rates: /^changes\/s/ },
   increments: { title: 'Increments of the same 1,000 names', rates: /^increments\/s/ },
   latency: { title: 'Delay of one change, with one every 5 ms; rare changes come every 60 ms, in a new process' },
-  ring: { title: 'Eight hosts at 1,000 changes a second, unless a line says 250' },
-  saturated: { title: 'Eight hosts at full speed', rates: /./ },
+  ring: { title: 'Eight hosts at 1,000 changes a second' },
   routes: { title: 'Simulated meshes on lines of 20 to 150 ms, without packet loss; each run has other lines' },
   reconnect: { title: 'Bytes of a reconnect; rivals hold a tenth of our names or fewer, but as many writers' },
   sources: { title: 'Simulated first sync of 5 MB from three peers, at 10 Mbit/s; each run has other lines' },
@@ -35,12 +34,10 @@ const contests: Record<string, Contest> = {
   signed: { title: 'Signed changes for each second of CPU', rates: /./ },
   social: {
     title: 'CPU and memory of a social app with 30,000 and 300,000 items',
-    variant: / with asStored| with a schema| after a kill/,
-    derived: /a start and/
+    variant: / with a schema| after a kill/
   },
-  rooms: { title: 'A phone and a pub with many small rooms' },
+  rooms: { title: 'A phone and a pub with 1,000 small rooms' },
   pub: { title: 'A pub that serves groups of four' },
-  'large-pub': { title: 'The same pub with ten times as many users' },
   join: { title: 'A page that fetches 30,000 messages, in ms of CPU or of elapsed time', ours: /^a (group|room)/ },
   mesh: { title: 'A mesh whose hosts know one address' },
   visits: { title: 'Visits of pages that read a counter and add one', rates: /visits\/s/ },
@@ -53,12 +50,11 @@ const contests: Record<string, Contest> = {
   size: { title: 'What a page loads, in bytes after gzip', ours: /^ours, .*/ },
   peers: { title: 'A server with 1,000 idle peers' },
   hub: { title: 'A hub with 1,000 peers, in ms of its CPU; cold are its first nine writes, and warm those after 40' },
-  query: { title: 'Queries among many counters', derived: / \/ / },
-  records: { title: 'Long lists of records', ours: /^our(s| views| timeline's views| timeline)/ }
+  records: { title: 'A list of 30,000 records', ours: /^our(s| views)/ }
 }
 
-/** Our own subjects, lower bounds such as raw JSON, and what has a part or a size after the name. */
-const noRival = /^(our|pull-gossip|a (page|group|room)|the least|raw JSON|node:http)|: | at /
+/** Our own subjects, and what has a part or a size after the name. */
+const noRival = /^(our|pull-gossip|a (page|group|room))|: | at /
 
 const standings = ['better than', 'level with', 'worse than'] as const
 

@@ -30,10 +30,6 @@ const commands = {
     program: 'redis-server',
     args: (port) => ['--bind', '127.0.0.1', '--port', String(port), '--save', ''],
     say: 'PING\r\n'
-  },
-  'node:http alone': {
-    args: (port) => ['-e', `require('http').createServer((_, answer) => answer.end()).listen(${port}, '127.0.0.1')`],
-    say: 'GET / HTTP/1.0\r\n\r\n'
   }
 } satisfies Record<string, Command>
 

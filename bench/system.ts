@@ -25,8 +25,6 @@ export interface System {
   received(): number
   /** CPU that it took here to go through all names for their sum, in ms: the bench's own, not the system's. */
   readonly summingMs?: number
-  /** Called when all names are held of which something is to be reached, before they are summed: going through them takes long. */
-  onHeld?: (() => void) | null
   /** Called for each change that was not known before. */
   onNews: ((name: string) => void) | null
 }

@@ -17,7 +17,7 @@ const clients: Record<string, (port: number, i: number) => Promise<unknown>> = {
     await node.ready()
     await node.store.settled()
   },
-  'NATS': async (port) => (await import('nats')).connect({ servers: `127.0.0.1:${port}` }),
+  'NATS': async (port) => (await import('@nats-io/transport-node')).connect({ servers: `127.0.0.1:${port}` }),
   'Redis': async (port) => (await import('redis')).createClient({ url: `redis://127.0.0.1:${port}` }).connect()
 }
 

@@ -4,7 +4,6 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import type * as Main from '../../index.js'
 import type * as Records from '../../addons/entries/records.js'
-import type * as Signed from '../../addons/entries/signed.js'
 import { built } from '../built.js'
 import { cpuMs, serve } from '../deeds.js'
 import { median } from '../figures.js'
@@ -12,14 +11,11 @@ import { watchTurns } from '../longest-turn.js'
 
 const { createStore } = await built<typeof Main>('index')
 const { records } = await built<typeof Records>('records')
-const { createKeys, signed } = await built<typeof Signed>('signed')
 
 const windowRows = 50
-const rowsPerAuthor = 30
 const warmUpEdits = 20_000
 const repliesPerThread = 10
 const openThreads = 20
-const tickedRows = 4_000
 
 type Todo = { title: string; votes: number }
 
@@ -33,15 +29,11 @@ type Subject = {
 const todoOf = (i: number): Todo => ({ title: `the title of row ${i}`, votes: 0 })
 
 /** Other stores write the rows, so that the measured store has no index yet. */
-async function filledStore(size: number, isTimeline: boolean, rowOf: (i: number) => Todo): Promise<Main.Store> {
-  const start = async (host: string): Promise<Main.Store> => {
-    const who = isTimeline ? { signed: await signed({ keys: await createKeys(), follow: 'all' }) } : { host }
-    return createStore({ ...who, net: 'records' })
-  }
-  const store = await start('reader')
-  const rowsEach = isTimeline ? rowsPerAuthor : size / 10
+async function filledStore(size: number, rowOf: (i: number) => Todo): Promise<Main.Store> {
+  const store = createStore({ host: 'reader', net: 'records' })
+  const rowsEach = size / 10
   for (let first = 0; first < size; first += rowsEach) {
-    const writer = await start(`writer-${first}`)
+    const writer = createStore({ host: `writer-${first}`, net: 'records' })
     for (let i = first; i < first + rowsEach; i += 1) records<Todo>(writer, 'todo/').insert(rowOf(i))
     const up = writer.createStream({ receive: false })
     const down = store.createStream({ expected: false })
@@ -54,15 +46,14 @@ async function filledStore(size: number, isTimeline: boolean, rowOf: (i: number)
   return store
 }
 
-async function ours(size: number, isTimeline: boolean): Promise<Subject> {
-  const store = await filledStore(size, isTimeline, todoOf)
+async function ours(size: number): Promise<Subject> {
+  const store = await filledStore(size, todoOf)
   let lastId = ''
   return {
     async open(show) {
       const list = records<Todo>(store, 'todo/')
       list.subscribe(() => show(list.newest(windowRows).value))
       await list.newest(windowRows).ready()
-      // In a timeline, a host can edit only its own row.
       lastId = list.insert(todoOf(size))
     },
     vote: (votes) => records<Todo>(store, 'todo/').update(lastId, { votes })
@@ -103,8 +94,7 @@ async function yjs(size: number): Promise<Subject> {
 }
 
 const systems = {
-  'ours': (size: number) => ours(size, false),
-  'our timeline': (size: number) => ours(size, true),
+  ours,
   'TinyBase': tinyBase,
   'yjs': yjs
 }
@@ -123,8 +113,8 @@ const threadOf = (i: number): string => `thread ${i}`
 const replyOf = (i: number): Reply => ({ ...todoOf(i), thread: threadOf(Math.floor(i / repliesPerThread)) })
 const shownThreads = Array.from({ length: openThreads }, (_, i) => threadOf(i))
 
-async function ourThreads(size: number, isTimeline: boolean): Promise<Threads> {
-  const store = await filledStore(size, isTimeline, replyOf)
+async function ourThreads(size: number): Promise<Threads> {
+  const store = await filledStore(size, replyOf)
   return {
     async open(show) {
       for (const thread of shownThreads) {
@@ -162,8 +152,7 @@ async function tinyBaseThreads(size: number): Promise<Threads> {
 }
 
 const threadSystems = {
-  'our views': (size: number) => ourThreads(size, false),
-  "our timeline's views": (size: number) => ourThreads(size, true),
+  'our views': ourThreads,
   "TinyBase's indexes": tinyBaseThreads
 }
 
@@ -195,16 +184,6 @@ async function cpuMsOf(work: () => unknown): Promise<number> {
   const startMs = cpuMs()
   await work()
   return cpuMs() - startMs
-}
-
-/** The subscriber reads all rows at each edit. */
-async function measureTicks(list: Records.Records<Todo>, isSubscribed: boolean): Promise<number> {
-  const ids = Array.from({ length: tickedRows }, (_, i) => list.insert(todoOf(i)))
-  let shown = list.value
-  if (isSubscribed) list.subscribe(() => shown = list.value)
-  const tickMs = await cpuMsOf(() => ids.map((id) => list.update(id, { votes: 1 })))
-  if (isSubscribed && shown.some(({ votes }) => votes !== 1)) throw new Error('the list does not show an edit')
-  return tickMs
 }
 
 function heapBytes(): number {
@@ -258,17 +237,6 @@ const deeds = {
       costsUs.push(roundMs * 1_000 / openThreads)
     }
     return { openMs, insertUs: median(costsUs), turnMs, rowBytes }
-  },
-
-  /** Opens another list beside a long one. Then ticks all rows of a list, with and without a subscriber. */
-  async measureLists(size: number, isTimeline: boolean): Promise<{ besideMs: number; tickMs: number; quietTickMs: number }> {
-    const store = await filledStore(size, isTimeline, todoOf)
-    heapBytes()
-    const besideMs = await cpuMsOf(() => records(store, 'other/').value)
-    // Otherwise the first of the two would also pay for compiling the code that both run.
-    await measureTicks(records<Todo>(store, 'warm/'), true)
-    const tickMs = await measureTicks(records<Todo>(store, 'heard/'), true)
-    return { besideMs, tickMs, quietTickMs: await measureTicks(records<Todo>(store, 'quiet/'), false) }
   }
 }
 

@@ -6,12 +6,10 @@ import { cpuMs, serve } from '../deeds.js'
 import type { Network } from '../signed/member.js'
 
 const networks = {
-  'ours': async () => (await import('../signed/ours.js')).networkOf(true),
-  'ours, unsigned': async () => (await import('../signed/ours.js')).networkOf(false),
+  'ours': async () => (await import('../signed/ours.js')).network,
   'ssb-db2 with ssb-ebt': async () => (await import('../signed/ssb.js')).network,
   'hypercore': async () => (await import('../signed/hypercore.js')).networkOf(false),
-  'hypercore in batches': async () => (await import('../signed/hypercore.js')).networkOf(true),
-  'gossipsub': async () => (await import('../signed/gossipsub.js')).network
+  'hypercore in batches': async () => (await import('../signed/hypercore.js')).networkOf(true)
 } satisfies Record<string, () => Promise<Network>>
 
 export type Signer = keyof typeof networks

@@ -27,15 +27,13 @@ import {
 } from '../social/network.js'
 import type { Pub } from '../social/page.js'
 
-export type SchemaChoice = 'none' | 'zod' | 'asStored'
-
 type Keys = Awaited<ReturnType<typeof Signed.createKeys>>
 type Post = { text: string; at: number; parent?: string; tags?: string[] }
 
 const [folder = ''] = process.argv.slice(2)
 const { createStore, link } = await built<typeof Main>('index')
 const { openJournal } = await built<typeof Journals>('journal')
-const { records, asStored } = await built<typeof Records>('records')
+const { records } = await built<typeof Records>('records')
 const { createKeys, signed } = await built<typeof Signed>('signed')
 
 const [journal, keysFile, net] = [join(folder, 'journal'), join(folder, 'keys.json'), 'social']
@@ -67,16 +65,13 @@ async function publish(pub: Main.Store, own: Keys, person: Person, friends: stri
   await store.close()
 }
 
-/** With `asStored`, the schema declares only `parent`, as an app must whose schema computes the tags. */
-async function schemaOf(choice: SchemaChoice) {
-  if (choice === 'none') return undefined
+async function postSchema() {
   const { z } = await import('zod')
-  const Post = z.object({ text: z.string(), at: z.number(), parent: z.string().optional(), tags: z.array(z.string()).optional() })
-  return choice === 'asStored' ? asStored(Post, ['parent']) : Post
+  return z.object({ text: z.string(), at: z.number(), parent: z.string().optional(), tags: z.array(z.string()).optional() })
 }
 
-async function clientOf(choice: SchemaChoice): Promise<Client> {
-  const schema = await schemaOf(choice)
+async function clientOf(hasSchema = false): Promise<Client> {
+  const schema = hasSchema ? await postSchema() : undefined
   const { options } = await readKeys()
   let store: Main.Store
   // Holds the views, as an app does. Their indexes would be collected otherwise.
@@ -130,16 +125,16 @@ const deeds = {
     await pub.settled({ disk: true })
   },
 
-  async measure(threads: Thread[], choice: SchemaChoice = 'none'): Promise<Record<string, number>> {
-    return measure(await clientOf(choice), threads)
+  async measure(threads: Thread[], hasSchema = false): Promise<Record<string, number>> {
+    return measure(await clientOf(hasSchema), threads)
   },
 
-  async measureHashtagFirst(choice: SchemaChoice = 'none'): Promise<Record<string, number>> {
-    return measureHashtagFirst(await clientOf(choice))
+  async measureHashtagFirst(): Promise<Record<string, number>> {
+    return measureHashtagFirst(await clientOf())
   },
 
-  async measureNewHashtags(run: number, choice: SchemaChoice = 'none'): Promise<Record<string, number>> {
-    return measureNewHashtags(await clientOf(choice), run)
+  async measureNewHashtags(run: number): Promise<Record<string, number>> {
+    return measureNewHashtags(await clientOf(), run)
   },
 
   async listen(): Promise<Pub> {

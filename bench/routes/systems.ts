@@ -1,5 +1,5 @@
 /**
- * Runs pull-gossip, epidemic-broadcast-trees, Yjs and a plain flood on a virtual clock.
+ * Runs pull-gossip, epidemic-broadcast-trees and Yjs on a virtual clock.
  */
 import type * as Main from '../../index.js'
 import type { Source, SourceCallback } from '../../lib/base/pull.js'
@@ -153,25 +153,4 @@ const yjs: CreateHost = async ({ onChange }) => {
   }
 }
 
-/** Sends each new change to all peers but the one that it came from. */
-const flood: CreateHost = ({ onChange }) => {
-  const peers: JsonLines<Change>[] = []
-  const seen = new Set<string>()
-  const forward = (change: Change, from: JsonLines<Change> | null): void => {
-    const [name] = change
-    if (seen.has(name)) return
-    seen.add(name)
-    if (from !== null) onChange(name)
-    for (const peer of peers) if (peer !== from) peer.send(change)
-  }
-  return Promise.resolve({
-    write: (...change) => forward(change, null),
-    connect() {
-      const peer: JsonLines<Change> = new JsonLines((change) => forward(change, peer))
-      peers.push(peer)
-      return peer
-    }
-  })
-}
-
-export const systems = { ours, 'EBT': ebt, yjs, 'plain flood': flood }
+export const systems = { ours, 'EBT': ebt, yjs }

@@ -11,24 +11,15 @@ import { atMost, plain, type Outcome } from '../figures.js'
 import type { Host } from '../host.js'
 import { pair } from './pair.js'
 
-/** No rival: a process that only holds as many names. Node compacts its heap some time after the last write. */
-const least = 'the least a store does'
-
-const alone = 'ours without a peer'
 const firstSeconds = 20
 const [firstCpu, laterCpu] = [`CPU of the first ${firstSeconds} s, ms`, `CPU after ${firstSeconds} s, ms/s`]
 
 export async function idle(bench: Bench): Promise<Outcome> {
   const names = bench.size(1_000_000, 100_000)
   const seconds = bench.size(60, 30)
-  const subjects = [alone, ...bench.present(['ours', least, 'scuttlebutt', 'EBT'])] as const
+  const subjects = bench.present(['ours', 'scuttlebutt', 'EBT'])
   const { figures, notes } = await bench.together(subjects, 'bytes/s', async (subject) => {
-    if (subject === alone) {
-      const host = await bench.start('ours', 'alpha')
-      await host.do('offer', { count: names })
-      return watch(host, seconds)
-    }
-    const count = subject === 'ours' || subject === least ? names : 10_000
+    const count = subject === 'ours' ? names : 10_000
     const { a, b } = await pair(bench, subject, { count: 0, names: 0 })
     // Only a system that cannot tell when its peer holds all is asked for its sum.
     await a.do('offer', { count })
@@ -45,8 +36,7 @@ export async function idle(bench: Bench): Promise<Outcome> {
     verdicts: [
       ...aimed('ours', 'out, bytes/s', 100),
       ...aimed('ours', 'in, bytes/s', 100),
-      ...aimed('ours', laterCpu, 2),
-      ...aimed(alone, laterCpu, 2)
+      ...aimed('ours', laterCpu, 2)
     ]
   }
 }

@@ -16,9 +16,8 @@ const packages = {
   'pull-gossip/node': entry('entries/node.js'),
   'yjs': 'yjs',
   'automerge': '@automerge/automerge',
-  'NATS': 'nats',
-  'Redis': 'redis',
-  'libp2p': 'libp2p'
+  'NATS': '@nats-io/transport-node',
+  'Redis': 'redis'
 }
 
 const code = (name: string): string => `

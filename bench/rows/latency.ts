@@ -12,9 +12,6 @@ import { pair, type Pair } from './pair.js'
 
 const rivals: SystemName[] = ['EBT', 'NATS', 'Redis', 'socket.io']
 
-/** No rival: one write to a socket, and one read. */
-const floor = 'raw JSON'
-
 /** `rate` is in changes a second, and `turnSize` in changes. Both hosts are asleep between two changes. */
 type Phase = { name: string; warmUpCount: number; rate: number; turns: number; turnSize: number }
 
@@ -43,7 +40,7 @@ export async function latency(bench: Bench): Promise<Outcome> {
     }
     return delays
   }
-  const { figures, notes } = await bench.together(bench.present(['ours', ...rivals, floor]), 'µs', async (system) => {
+  const { figures, notes } = await bench.together(bench.present(['ours', ...rivals]), 'µs', async (system) => {
     const hosts = await inTurn(async () => {
       const joined = await pair(bench, system, { count: 0, names: 0 })
       await joined.b.do('listenToNews')
@@ -56,7 +53,7 @@ export async function latency(bench: Bench): Promise<Outcome> {
   const beside = (part: string) => {
     const [name] = part.split(',')
     const of = (system: string) => figures.get(`${system}: ${part}`)
-    return [...rivals, floor].flatMap((other) => ratio(`${name}: ours / ${other}`, of('ours'), of(other)))
+    return rivals.flatMap((other) => ratio(`${name}: ours / ${other}`, of('ours'), of(other)))
   }
   return {
     row: 'latency',

@@ -13,9 +13,7 @@ const patience = 3
 
 const scenes: Record<string, Scene> = {
   '110 kB at 32 kbit/s': { kbit: 32, notes: 400, pages: 1 },
-  '220 kB at 32 kbit/s': { kbit: 32, notes: 800, pages: 1 },
   '110 kB to 40 pages on 1 Mbit/s': { kbit: 1_000, notes: 400, pages: 40 },
-  '110 kB to 80 pages on 1 Mbit/s': { kbit: 1_000, notes: 400, pages: 80 },
   '110 kB at 24 kbit/s, cut every 20 s': { kbit: 24, notes: 400, pages: 1, cutMs: 20_000 }
 }
 

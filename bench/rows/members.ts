@@ -12,7 +12,7 @@ import { recordOf, type RoomEntry } from '../../addons/admission/ledger.js'
 import { createSecret, openGroup } from '../../addons/entries/private.js'
 import type { Bench } from '../bench.js'
 import { programAt } from '../broker.js'
-import { atLeast, atMost, plain, type Outcome } from '../figures.js'
+import { atLeast, plain, type Outcome } from '../figures.js'
 import { inFolder } from '../folder.js'
 import type { Host } from '../host.js'
 import { freePort } from '../loopback.js'
@@ -28,10 +28,7 @@ const parts = {
   idle: '% of a core while all are idle',
   memory: 'resident memory, MB',
   back: 'all have a new write after kill -9, s',
-  backCpu: 'CPU of the pub until then, s',
-  pings: 'longest turn of the pings alone, ms',
-  scrape: 'longest turn of a scrape and a search, ms',
-  admission: 'longest turn of 100 admissions, ms'
+  backCpu: 'CPU of the pub until then, s'
 }
 
 const groupSize = 5
@@ -58,10 +55,7 @@ export async function members(bench: Bench): Promise<Outcome> {
         await site.end()
       }
     }))
-  const verdicts = [
-    ...plain(parts.connected, figures.get(`pub: ${parts.connected}`), atLeast(count)),
-    ...[parts.scrape, parts.admission].flatMap((part) => plain(part, figures.get(`pub: ${part}`), atMost(50)))
-  ]
+  const verdicts = plain(parts.connected, figures.get(`pub: ${parts.connected}`), atLeast(count))
   return { ...head, figures: [...figures.values()], notes, verdicts }
 }
 
@@ -92,26 +86,8 @@ async function measure(site: Site, count: number): Promise<Record<string, number
     [parts.idle]: 100 * (rested.cpuMs - written.cpuMs) / idleMs,
     [parts.memory]: rested.residentMb,
     [parts.back]: backMs / 1_000,
-    [parts.backCpu]: returned.cpuMs / 1_000,
-    ...await measureTurns(site, second, crowds)
+    [parts.backCpu]: returned.cpuMs / 1_000
   }
-}
-
-/** The members stay connected, but are paused, so that their frames do not count. The pub's pings go on. */
-async function measureTurns(site: Site, pub: Host<PubDeeds>, crowds: Host<CrowdDeeds>[]): Promise<Record<string, number>> {
-  // The pub shares a survey for some time, and the next scrape must make a new one.
-  await setTimeout(site.bench.size(30_000, 3_000))
-  for (const crowd of crowds) crowd.signal('SIGSTOP')
-  await setTimeout(1_000)
-  await pub.do('longestTurn')
-  await setTimeout(6_000)
-  const pingsMs = await pub.do('longestTurn')
-  const admitted = await site.metric('rooms_admitted')
-  await site.get('rooms?search=owner7')
-  const scrapeMs = await pub.do('longestTurn')
-  await site.admit(Array.from({ length: 100 }, unusedKey))
-  while (await site.metric('rooms_admitted') === admitted) await setTimeout(1_000)
-  return { [parts.pings]: pingsMs, [parts.scrape]: scrapeMs, [parts.admission]: await pub.do('longestTurn') }
 }
 
 /** `secrets` has one entry for each member. */

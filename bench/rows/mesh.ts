@@ -37,7 +37,10 @@ const ours: Start = async (bench, port, seedPort) => {
 const nats: Start = async (bench, port, seedPort) => {
   const routes = port === seedPort ? [] : ['--routes', `nats://127.0.0.1:${seedPort}`]
   const server = await bench.server('NATS', ['--cluster', `nats://127.0.0.1:${port}`, '--cluster_name', 'bench', ...routes])
-  const client = await (await import('nats')).connect({ servers: `127.0.0.1:${server.port}`, reconnect: false })
+  const client = await (await import('@nats-io/transport-node')).connect({
+    servers: `127.0.0.1:${server.port}`,
+    reconnect: false
+  })
   return {
     write: async (name, done) => {
       do client.publish(name, '')

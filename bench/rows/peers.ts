@@ -11,7 +11,7 @@ export async function peers(bench: Bench): Promise<Outcome> {
   const count = bench.size(1_000, 200)
   const seconds = bench.size(30, 10)
   const limits = ['inboundMax', 'inboundAddressMax', 'peersMax'].flatMap((name) => ['--limit', `${name}=${2 * count}`])
-  const names = servers().filter((name) => name !== 'node:http alone' && name !== 'ours without its code cache')
+  const names = servers().filter((name) => name !== 'ours without its code cache')
   const { figures, notes } = await bench.together(names, 'CPU-ms a second', async (name) => {
     const server = await bench.server(name, name === 'ours' ? limits : [])
     await (await bench.fork<Deeds>('crowd', name)).do('connect', server.port, count)

@@ -55,44 +55,33 @@ type Size = {
   denseCount: number
   /** An idle session of ours pings once a minute, so a shorter time is not typical. */
   idleMs: number
-  /** Whether the systems take each step at the same time. Two large crowds would overload two cores. */
-  isTogether: boolean
 }
 
-const quickSize: Size = { users: 60, rounds: 1, denseCount: 10, idleMs: 18_000, isTogether: true }
+const wholeSize: Size = { users: 600, rounds: 3, denseCount: 10, idleMs: 60_000 }
+const quickSize: Size = { users: 60, rounds: 1, denseCount: 10, idleMs: 18_000 }
 
 /** One system's server, and the process of its users. */
 type Site = Size & { server: Host<Deeds>; crowd: Host<Deeds>; folder: string; rooms: number }
 type Measured = Record<string, number>
 
-export function pub(bench: Bench): Promise<Outcome> {
-  return compare(bench, 'pub', { users: 600, rounds: 3, denseCount: 10, idleMs: 60_000, isTogether: true })
-}
-
-export function largePub(bench: Bench): Promise<Outcome> {
-  return compare(bench, 'large-pub', { users: 6_000, rounds: 1, denseCount: 3, idleMs: 60_000, isTogether: false })
-}
-
-async function compare(bench: Bench, row: string, wholeSize: Size): Promise<Outcome> {
+export async function pub(bench: Bench): Promise<Outcome> {
   const hasRival = bench.canRun('Hocuspocus', '@hocuspocus/extension-sqlite')
   const systems: PubSystem[] = hasRival ? ['ours', 'Hocuspocus', storing] : ['ours']
   bench.remarks.push('ours stores each message before it forwards it, and Hocuspocus by default 2 to 10 s later')
   const size = bench.quick ? quickSize : wholeSize
   const users = `${size.users.toLocaleString('en')} users`
-  const { figures, notes } = await bench.interleaved([users], '', async () => {
-    const measured: Measured = {}
-    for (const some of size.isTogether ? [systems] : systems.map((system) => [system])) {
-      Object.assign(measured, await inFolder((folder) => measure(bench, some, size, folder)))
-    }
-    return measured
-  })
+  const { figures, notes } = await bench.interleaved(
+    [users],
+    '',
+    () => inFolder((folder) => measure(bench, systems, size, folder))
+  )
   const of = (system: PubSystem, part: string) => figures.get(`${users}: ${system}, ${part}`)
   const verdicts = [
     ...aims.flatMap(([what, part, aim]) => ratio(`${what}: ours / Hocuspocus`, of('ours', part), of('Hocuspocus', part), aim)),
     ...ratio(`CPU at saturation: ours / ${storing}`, of('ours', parts.saturated), of(storing, parts.saturated)),
     ...plain(parts.fsyncs, of('ours', parts.fsyncs), atMost(1))
   ]
-  return { row, title: 'a pub serves groups of four', figures: [...figures.values()], notes, verdicts }
+  return { row: 'pub', title: 'a pub serves groups of four', figures: [...figures.values()], notes, verdicts }
 }
 
 async function measure(bench: Bench, systems: PubSystem[], size: Size, folder: string): Promise<Measured> {

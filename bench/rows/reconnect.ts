@@ -63,12 +63,8 @@ function manyWriters(bench: Bench): ReturnType<Bench['interleaved']> {
   const changed = [0, 1, 30]
   return bench.interleaved(bench.present(['ours', 'yjs', 'EBT']) as TownName[], 'bytes', async (system) => {
     const host = await bench.fork<Deeds>('writers', system)
-    const figures: Record<string, number> = {}
-    for (const count of [500, 3_000]) {
-      const bytes = await host.do('reconnect', system, count, changed)
-      bytes.forEach((sum, i) => figures[`${count.toLocaleString('en')} writers, ${changed[i]} changed, both ways`] = sum)
-    }
-    return figures
+    const bytes = await host.do('reconnect', system, 3_000, changed)
+    return Object.fromEntries(bytes.map((sum, i) => [`3,000 writers, ${changed[i]} changed, both ways`, sum]))
   })
 }
 

@@ -14,15 +14,11 @@ const seedsMin = 5
 
 const healthy: Scene = { hosts: 8, topology: 'random:4', valueBytes: 100, bytesPerMs: 2_500, hasFrozenRelay: false }
 
-const halfFull: Scene = { ...healthy, valueBytes: 4_000, bytesPerMs: 200 }
-
 const scenes: Record<string, Scene> = {
   healthy,
   // One copy of each value fills 80 % of a reader's downlink.
   'busy': { ...healthy, valueBytes: 4_000, bytesPerMs: 125 },
-  '40 s after a join': { ...halfFull, isAfterJoin: true },
-  '40 s after an overload': { ...halfFull, isAfterOverload: true },
-  'confirmed writes': { ...halfFull, isConfirmed: true },
+  '40 s after a join': { ...healthy, valueBytes: 4_000, bytesPerMs: 200, isAfterJoin: true },
   'frozen relay': { ...healthy, hasFrozenRelay: true },
   'frozen relay in a ring of 20': { ...healthy, hosts: 20, topology: 'ring', hasFrozenRelay: true }
 }
@@ -31,7 +27,6 @@ async function measure(bench: Bench, system: Subject, seed: number): Promise<Rec
   const host = await bench.fork<Deeds>('routes', system)
   const figures: Record<string, number> = {}
   for (const [name, scene] of Object.entries(scenes)) {
-    if (scene.isConfirmed === true && system !== 'ours') continue
     const { delaysMs, copies, bytes } = await host.do('play', system, scene, seed)
     figures[`${name}, p50, ms`] = quantile(delaysMs, 0.5)
     // A failover delays so few writes that a percentile would hide it.
@@ -44,7 +39,7 @@ async function measure(bench: Bench, system: Subject, seed: number): Promise<Rec
 }
 
 export async function routes(bench: Bench): Promise<Outcome> {
-  const subjects: Subject[] = ['ours', 'plain flood']
+  const subjects: Subject[] = ['ours']
   if (bench.canRun('EBT', 'epidemic-broadcast-trees')) subjects.push('EBT')
   const seeds = new Map<Subject, number>()
   const { figures, notes } = await bench.interleaved(subjects, '', (system) => {

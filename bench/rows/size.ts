@@ -10,7 +10,7 @@ import { atMost, plain, ratio, type Outcome } from '../figures.js'
 const folder = fileURLToPath(new URL('..', import.meta.url))
 
 /** The code of each page. It keeps what it imports, so that nothing of that is left out. */
-export const pages = {
+const pages = {
   'ours, a client': "import { createClient } from '../dist/esm/addons/entries/client.js'; globalThis.kept = [createClient]",
   'ours, a store of counters':
     "import { createStore } from '../dist/esm/addons/entries/browser.js'; globalThis.kept = [createStore]",
@@ -23,7 +23,7 @@ export const pages = {
   'socket.io-client': "import { io } from 'socket.io-client'; globalThis.kept = [io]"
 }
 
-export async function gzippedBytes(contents: string): Promise<number> {
+async function gzippedBytes(contents: string): Promise<number> {
   const { outputFiles } = await build({
     stdin: { contents, resolveDir: folder },
     bundle: true,

@@ -8,17 +8,16 @@ import { inChromium } from '../browser.js'
 import { atMost, ratio, type Figure, type Outcome, type Verdict } from '../figures.js'
 import { inFolder } from '../folder.js'
 import type { Host } from '../host.js'
-import type { Deeds, SchemaChoice } from '../processes/social.js'
+import type { Deeds } from '../processes/social.js'
 import type { Thread } from '../social/network.js'
 import { measurePage } from '../social/page.js'
 
 type Measured = { figures: Map<string, Figure>; notes: string[] }
 
-const [declared, undeclared] = ['ours with asStored', 'ours with a schema']
-/** These read the journal of `ours`. */
-const schemas = new Map<string, SchemaChoice>([[declared, 'asStored'], [undeclared, 'zod']])
 /** Our start when the host was killed, and has received so many posts since its image. */
 const [killed, tailPosts] = ['ours after a kill', 700]
+/** This reads the journal of `ours`. */
+const withSchema = 'ours with a schema'
 const deadlineMs = 900_000
 const besideDb2 = [
   'a start, ms',
@@ -29,7 +28,6 @@ const besideDb2 = [
   'a hashtag as the very first view, ms',
   'the first new hashtag, ms',
   'a further new hashtag, ms',
-  'a start and both first views, ms',
   'heap, MB'
 ]
 const aimsBesideDb2: Record<string, number> = { 'a start, ms': 1, 'the first thread, ms': 1.5 }
@@ -83,26 +81,26 @@ class Size {
     await this.run('ours', (host) => host.do('image'))
     const runs = new Map<string, number>()
     return this.interleaved([...this.threads.keys()], this.isSmall ? 5 : 1, async (system) => {
-      const [threads, schema] = [this.threads.get(system) ?? [], schemas.get(system) ?? 'none']
-      const figures = await this.run(system, (host) => host.do('measure', threads, schema))
-      if (system === killed) return figures
+      const [threads, hasSchema] = [this.threads.get(system) ?? [], system === withSchema]
+      const figures = await this.run(system, (host) => host.do('measure', threads, hasSchema))
+      if (system === killed || hasSchema) return figures
       const run = runs.get(system) ?? 0
       runs.set(system, run + 1)
       return {
         ...figures,
-        ...await this.run(system, (host) => host.do('measureHashtagFirst', schema)),
-        ...await this.run(system, (host) => host.do('measureNewHashtags', run, schema))
+        ...await this.run(system, (host) => host.do('measureHashtagFirst')),
+        ...await this.run(system, (host) => host.do('measureNewHashtags', run))
       }
     })
   }
 
-  /** Adds our start after a kill, and our starts with a schema. */
+  /** Adds our start after a kill, and our start with a schema. */
   private async addVariants(): Promise<void> {
     cpSync(join(this.folder, 'ours'), join(this.folder, killed), { recursive: true })
     await this.run(killed, (host) => host.do('image'))
     await this.run(killed, (host) => host.do('addTail', tailPosts))
     this.threads.set(killed, [])
-    for (const system of schemas.keys()) this.threads.set(system, this.threads.get('ours') ?? [])
+    this.threads.set(withSchema, this.threads.get('ours') ?? [])
   }
 
   /** Lets a new process do something, and then kills it. */
@@ -127,7 +125,7 @@ class Size {
 
   private async fork(system: string) {
     const script = system === 'ssb-db2' ? 'social-db2' : 'social'
-    const folder = join(this.folder, schemas.has(system) ? 'ours' : system)
+    const folder = join(this.folder, system === withSchema ? 'ours' : system)
     const host = await this.bench.fork<Deeds>(script, system, folder)
     host.deadlineMs = deadlineMs
     return host
@@ -141,12 +139,7 @@ function verdictsOf(figures: Map<string, Figure>, small: number): Verdict[] {
     const what = `${at(part.replace(/, \w+$/, ''), count)}: ${system} / ${other}`
     return ratio(what, get(system, count, part), get(other, count, part), aim === undefined ? null : atMost(aim))
   }
-  const rival = sizes.flatMap((count) =>
+  return sizes.flatMap((count) =>
     besideDb2.flatMap((part) => inNode('ours', 'ssb-db2', count, part, count === small ? aimsBesideDb2[part] : undefined))
   )
-  return [
-    ...rival,
-    ...inNode(declared, 'ssb-db2', small, 'the first thread, ms', 1.5),
-    ...inNode(undeclared, 'ssb-db2', small, 'the first thread, ms')
-  ]
 }

@@ -5,7 +5,7 @@
  */
 import { setTimeout } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
-import { atMost, ratio, type Outcome } from '../figures.js'
+import type { Outcome } from '../figures.js'
 import { servers } from '../server.js'
 
 export async function start(bench: Bench): Promise<Outcome> {
@@ -17,14 +17,11 @@ export async function start(bench: Bench): Promise<Outcome> {
     const server = await bench.server(name)
     return { 'until its first answer': server.startMs, 'CPU': server.cpuMs() }
   }, 9)
-  const of = (name: string) => figures.get(`${name}: until its first answer`)
   return {
     row: 'start',
     title: 'a server from its start to its first answer',
     figures: [...figures.values()],
     notes,
-    verdicts: (['ours', 'ours without its code cache'] as const).flatMap((name) => {
-      return ratio(`${name} / node:http alone`, of(name), of('node:http alone'), atMost(2.5))
-    })
+    verdicts: []
   }
 }

@@ -1,5 +1,5 @@
 /**
- * pull-gossip nodes with journals, over TCP: signed, and unsigned without audits.
+ * Signed pull-gossip nodes with journals, over TCP.
  */
 import type * as Nodes from '../../addons/entries/node.js'
 import type * as Signed from '../../addons/entries/signed.js'
@@ -10,17 +10,16 @@ import { changesOf, Received, type Network } from './member.js'
 const { createNode } = await built<typeof Nodes>('node')
 const { createKeys, signed } = await built<typeof Signed>('signed')
 
-export const networkOf = (isSigned: boolean): Network => () => async (journal) => {
+export const network: Network = () => async (journal) => {
   const listen = `tcp://127.0.0.1:${await freePort()}`
-  const common = { net: 'bench', journal, listen }
-  const node = isSigned
+  const node = createNode({
+    net: 'bench',
+    journal,
+    listen,
+    signed: await signed({ keys: await createKeys(), follow: 'all' }),
     // One author writes more here than the default share of an identity.
-    ? createNode({
-      ...common,
-      signed: await signed({ keys: await createKeys(), follow: 'all' }),
-      limits: { authorBytesMax: 1 << 29 }
-    })
-    : createNode({ ...common, host: listen, audit: false })
+    limits: { authorBytesMax: 1 << 29 }
+  })
   await node.ready()
   const received = new Received()
   node.store.on('change', received.add)

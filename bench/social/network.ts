@@ -128,10 +128,5 @@ export async function measure(client: Client, threads: readonly Thread[]): Promi
   await quiet()
   globalThis.gc?.()
   const { heapUsed, external, rss } = process.memoryUsage()
-  const untilThread = start['a start, ms'] + (thread['the first thread, ms'] ?? NaN)
-  const sums = {
-    'a start and the first thread, ms': untilThread,
-    'a start and both first views, ms': untilThread + (hashtag['the first hashtag, ms'] ?? NaN)
-  }
-  return { ...start, ...thread, ...hashtag, ...sums, 'heap, MB': (heapUsed + external) / 1e6, 'resident, MB': rss / 1e6 }
+  return { ...start, ...thread, ...hashtag, 'heap, MB': (heapUsed + external) / 1e6, 'resident, MB': rss / 1e6 }
 }

@@ -2,7 +2,7 @@
  * NATS: a broker of its own process between the two hosts, one JSON text a message. The writer waits for a round trip after each turn, as
  * its docs have it for who publishes much.
  */
-import { connect, type NatsConnection } from 'nats'
+import { connect, type NatsConnection } from '@nats-io/transport-node'
 import { startBroker } from '../broker.js'
 import { Messages, type Message } from '../message.js'
 import type { Make, System } from '../system.js'

@@ -12,8 +12,7 @@ import { nowNs, type System } from '../system.js'
 import { Tally, Values } from '../tally.js'
 
 const main = await built<typeof Main>('index')
-export const { createStore } = main
-export const { doubleline } = await built<typeof Codec>('codec')
+const { doubleline } = await built<typeof Codec>('codec')
 const tcp = await built<typeof Tcp>('tcp')
 
 /** How often what is held is looked at. */
@@ -35,9 +34,8 @@ class Told extends Tally {
   }
 }
 
-export class Ours implements System {
+class Ours implements System {
   readonly store: Main.Store
-  onHeld: (() => void) | null = null
   summingMs = 0
   private added = 0
   private told: Told | null = null
@@ -83,7 +81,6 @@ export class Ours implements System {
   async reach(sum: number, names: number): Promise<number> {
     if (this.told !== null) return this.told.reach(sum)
     let at = await this.look(() => this.store.statistics().cells >= names)
-    this.onHeld?.()
     await new Promise((resolve) => setTimeout(resolve, restMs))
     if (this.sum() !== sum) at = await this.look(() => this.sum() === sum)
     return at
