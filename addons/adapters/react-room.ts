@@ -76,7 +76,11 @@ export class RoomHold<Store extends HeldStore> {
     return true
   }
 
-  /** Closes the store after the cleanups of child components, which may still write. */
+  /**
+   * Closes the store after the cleanups of child components, which may still write. If the browser
+   * has frozen the tab, and another tab takes its rooms over, the writes of these cleanups and of
+   * blur handlers are lost.
+   */
   release(): void {
     this.#state = 'released'
     this.#store?.pauseGuard?.(true)

@@ -4,6 +4,9 @@
  *
  * There are two topics, each in order and with its own space for hosts that are cut off. One has the
  * users' messages. The other has *signals*: heartbeats, requests, answers and volatile messages.
+ *
+ * If messages pass through a host without the adapter, the signals also count toward `bufferMax`
+ * there.
  */
 import type { Core } from '../../lib/host/core/core.js'
 import { TopicChannel } from '../../lib/host/bus/topic-channel.js'

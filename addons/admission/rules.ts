@@ -98,6 +98,8 @@ export class AdmissionRules {
    * Does what an admission of `first` and moves through `between` to `last` would do, or nothing.
    *
    * Single requests would leave the room of a removed member open between two of them.
+   *
+   * The check of `dailyMax` counts each earlier secret of the group as one room.
    */
   replay(asker: string | null, first: Candidate, between: Candidate[], last: Candidate): Change | null {
     if (asker === null) throw refused('token')

@@ -33,7 +33,10 @@ export class CrowdedDnsNames {
     return this.dial.members?.there().some((member) => member.host === host) === true
   }
 
-  /** Whether a member that DNS does not list should still be dialled at its own addresses. */
+  /**
+   * Whether a member that DNS does not list should still be dialled at its own addresses.
+   * `settled()` does not wait for a member that has stopped answering and is no longer in DNS.
+   */
   mayBeListedLate({ host, addresses, uris, backoff }: Target): boolean {
     return this.isThere(host) && addresses.length > uris.size && backoff.failures < unlistedRoundsMax * addresses.length
   }

@@ -78,6 +78,9 @@ export class ResolvedAddresses {
    * Whether an address may be the load balancer of this node and its replicas: a node has answered
    * there, and a node has dialled this one. Every replica dials, so each part of a split fleet has
    * a replica that was dialled. A shared address is a balancer in any case.
+   *
+   * So a node that dials another service's balancer, and is itself dialled by other nodes, connects
+   * to every replica behind that balancer.
    */
   mayBeOwnBalancer(uri: string): boolean {
     const mayBeReplica = this.isDialledByNode || this.isShared(uri)

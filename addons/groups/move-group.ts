@@ -13,7 +13,10 @@ import { checkCopyable } from './pub/copy-live-values.js'
 import type { Answer } from './pub/pub-link.js'
 import type { Tab } from './tab.js'
 
-/** Resolves with the group in its new room, once that is uploaded or full. */
+/**
+ * Resolves with the group in its new room, once that is uploaded or full. If the room is full,
+ * whatever does not fit at the pub stays on the owner's device.
+ */
 export async function replaceRoom(tab: Tab, id: string, how: Replacement, options: RemovalOptions): Promise<GroupRow> {
   const { timeoutMs = timeoutMsDefault, discard = false } = options
   const { context } = tab

@@ -4,6 +4,9 @@
  * Once a room is a quarter full, an author's events take turns in a *ring* of cells, so that each
  * replaces an earlier one. Receivers do not notice, because they ignore a box's outer name and part.
  * The pub does: it cannot drop a box early without learning that it may.
+ *
+ * A pub can therefore learn for certain which writes are events, by claiming that a quarter of the
+ * room is used.
  */
 import { bytesOf } from '../../lib/base/utf8.js'
 import { momentOf } from '../../lib/protocol/log/expire-time.js'

@@ -89,7 +89,11 @@ export class Port {
     return searchCostOf(this.#core)
   }
 
-  /** Makes the core report expired registers in a moment, if its timer is late. It calls no listener. */
+  /**
+   * Makes the core report expired registers in a moment, if its timer is late. It calls no
+   * listener. So after a machine has slept, the first read of a list or view can still show expired
+   * rows.
+   */
   checkExpiry(): void {
     wakeLateSweep(this.#core)
   }

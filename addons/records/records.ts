@@ -111,6 +111,10 @@ export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
   /**
    * Adds a row, by default at the end, and returns its ID. A keyed row that exists or was deleted stays so.
    *
+   * A deleted row with a `key` stays deleted until 32 minutes after its expiry, with the default
+   * `graceMs` and `skewMsMax`. A new device that inserts an existing `key` postpones the row's
+   * expiry, or creates an expired row again without its old edits.
+   *
    * @throws GossipError `ERR_OPTION` if this store has inserted a different row with the same `key` since it started.
    */
   insert(row: Input, options: InsertOptions = {}): string {

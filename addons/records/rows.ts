@@ -103,6 +103,8 @@ export class LiveRows<Fields> extends Shown {
    * Returns an async iterator that gives the present rows, in the order of `value`, and then each row that
    * comes, changes or goes. A slow loop skips to a row's newest version. A row that only moves is not given.
    * It ends when `signal` is aborted, or after the last changes when the store closes.
+   *
+   * `ready()` and `settled()` do not wait for your loop.
    */
   changes(options: Ending = {}): AsyncGenerator<ChangedRow<Fields>, void, undefined> {
     return this.source.store.valueListeners.iterate(new RowFeed(this, this.source, this.wanted), options)

@@ -8,6 +8,9 @@
  *
  * An identity's *list* is its friends without its blocks. Elements that are no identities mean nothing.
  * They are two sets because in one register, an unfollow on another device would undo a block.
+ *
+ * A friend's block cuts only the path through that friend, so another friend's follow still reaches
+ * the blocked identity.
  */
 import { countBefore } from '../../lib/base/binary-search.js'
 import type { Work } from '../../lib/base/slices.js'

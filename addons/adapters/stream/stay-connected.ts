@@ -46,6 +46,9 @@ export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 
  *
  * The peer is expected from the start, so `ready()` and `settled()` wait across reconnects.
  *
+ * If two peers call `stayConnected` for each other, both connections stay open, and missed changes
+ * may be sent twice.
+ *
  * @throws GossipError `ERR_OPTION`, or `ERR_CLOSED`.
  */
 export function stayConnected(

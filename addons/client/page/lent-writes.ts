@@ -8,6 +8,9 @@
  *    an addition waits for such a removal. The order of all other writes changes no value.
  * 2. A tab that gets the answer to a lent addition stores a `Confirmation`. The lender's later
  *    removals then wait for it, as they do for the page's own confirmations (removal-gate.ts).
+ *
+ * The events `refused` and `unsure` of a lent write go to the tab that sent it, and not to the
+ * lender.
  */
 import type { WriteOutbox } from './outbox.js'
 import type { Pending, Write } from './pending-writes.js'

@@ -8,6 +8,9 @@
  * seq, because the author's last changes may have been overwritten by then.
  *
  * Each removal carries what the page waits for, so that `keep` passes the wait on to the next page.
+ *
+ * After a minute of waiting (wait-timer.ts), the client emits `unsure`, and sends the removal
+ * anyway.
  */
 import { hasFeature, type Answer, type Hello } from '../../../lib/protocol/wire/client-messages.js'
 import type { Pending, Write } from './pending-writes.js'

@@ -53,7 +53,10 @@ export class ClientWrites {
     return hasRights && permit?.allows('write', kind, name, asked) !== false ? null : 'ERR_RIGHT'
   }
 
-  /** Whether the rights leave a write open: they lack `write`, and `read` hides its name. */
+  /**
+   * Whether the rights leave a write open: they lack `write`, and `read` hides its name. A client
+   * that sends such a write is disconnected.
+   */
   isUndecided(write: WireWrite): boolean {
     const { store: { replica: { signing } }, permit } = this
     if (!Array.isArray(write) || permit?.partial !== true || permit.rights.write !== undefined || signing !== null) return false

@@ -138,7 +138,11 @@ export class Membership {
     this.onChange()
   }
 
-  /** A follow would keep a removed member's posts in the feeds of this person and of their followers. */
+  /**
+   * A follow would keep a removed member's posts in the feeds of this person and of their
+   * followers. So a member sees those posts until each friend who follows the removed member has
+   * connected.
+   */
   #unfollowRemoved(): void {
     const { session, graph, isLeaving } = this.account
     if (session === null || isLeaving) return

@@ -67,7 +67,11 @@ export class Photos {
     if (this.rows.isDeleted(owner, id)) this.files.delete(owner, id)
   }
 
-  /** Leaves out a file that has another size than its row, as after an interrupted copy. Its owner then sends it again. */
+  /**
+   * Leaves out a file that has another size than its row, as after an interrupted copy. Its owner
+   * then sends it again. A damaged file that has the right size is listed, so the owner's device
+   * does not notice the damage.
+   */
   #wholeIdsOf(owner: Identity): string[] {
     const isWhole = ([id, size]: [string, number | null]): boolean => (this.rows.get(owner, id)?.size ?? size) === size
     return [...this.files.scan(owner)].filter(isWhole).map(([id]) => id)

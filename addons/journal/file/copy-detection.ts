@@ -8,6 +8,9 @@
  *   it.
  * - On Windows, a file that replaces another can inherit its earlier birth time ("tunneling").
  * - Birth times are compared in milliseconds, because Deno reports no more.
+ *
+ * A disk that was rolled back keeps the file's identity, so the user must pass `restored: true`
+ * after every restore.
  */
 import { nodeProcess } from '../node-process.js'
 

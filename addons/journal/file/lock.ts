@@ -11,6 +11,9 @@
  * - The owner reads the lock before it acknowledges a write. So an owner that was suspended too
  *   long finds the lock lost, and acknowledges nothing more. The new owner writes to a new file
  *   (file.ts), which the former owner cannot reach.
+ *
+ * On Windows, a process can take over the lock from a suspended owner, but cannot write until that
+ * owner ends.
  */
 import {
   closeSync,

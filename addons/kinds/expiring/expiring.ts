@@ -82,7 +82,10 @@ export abstract class Expiring<K extends ExpiringKind<Kept>, Kept, Value> extend
     return Math.min(ttlMs, this.store.replica.limits.horizonMs)
   }
 
-  /** Returns an entry that ends the known entries, and lasts for `ttlMs`. */
+  /**
+   * Returns an entry that ends the known entries, and lasts for `ttlMs`. If a known entry is dated
+   * in the future, as `stamps: 'any'` allows, `ttlMs` counts from that date.
+   */
   protected next(known: Entries, value: Kept | null, ttlMs: number): ExpiringEntry<Kept> {
     const stamp = Math.max(stampAt(this.store.now()), known.stamp + 1)
     return { stamp, floor: known.stamp, endsAt: Math.floor(stamp / stampsPerMs) + ttlMs, value }

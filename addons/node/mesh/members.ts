@@ -15,6 +15,8 @@ export type Member = {
   /**
    * `there`: the host is heard, directly or through others. `closed`: it has closed, and its last
    * writes have arrived here. `missing`: it has crashed, or no links lead to it.
+   *
+   * When a connection breaks, a running member can be `missing` for a moment.
    */
   state: 'there' | 'missing' | 'closed'
   /** When the state began, in milliseconds since 1970. For `missing`, its last sign of life. */

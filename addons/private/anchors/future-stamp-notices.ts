@@ -1,6 +1,9 @@
 /**
  * Lets readers tell a writer that they refuse its stamps. A pub's time may be wrong, and a pub
  * need not tell it.
+ *
+ * In a group where `stamps` is `'near'`, the writer's `settled()` can then wait until the future
+ * date of the refused write has come.
  */
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
 import { anchorsIn, minuteOf, type Notes } from './anchor.js'

@@ -5,6 +5,12 @@
  * 2. A stay whose expiry does not fit this host's clock counts for that long too, but only from its
  *    second heartbeat on. A single one may be old, and come from a host that has crashed since.
  * 3. A heartbeat prolongs a stay by no more than it moves the expiry, so a delay prolongs nothing.
+ *
+ * So if clocks differ by minutes, an entry can take up to a minute to appear, and after a jump of
+ * the reader's clock, entries can be missing for up to two minutes.
+ *
+ * If clocks differ by minutes, a client's `list` may also miss a store, or still show it after a
+ * crash.
  */
 import { transientSuffix, type ExpiringWrite, type Port } from '../port.js'
 import { aheadMsMax, lifeMs } from './names.js'

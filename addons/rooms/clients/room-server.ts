@@ -95,7 +95,11 @@ export class RoomServer {
     else if (this.#stopFetching === null) this.#fetch(this.#server)
   }
 
-  /** Asks the peers for the room. The server calls `#admitAll` when it may serve. */
+  /**
+   * Asks the peers for the room. The server calls `#admitAll` when it may serve. The data may still
+   * be out of date, because a server that has the room stored, but no clients in it, sends its copy
+   * without first waiting for its own peers.
+   */
   #fetch({ firstSync }: ClientServer): void {
     const { rooms: { streams, time }, room } = this
     const stops = [time.after(fetchMs, () => {

@@ -7,6 +7,9 @@
  *
  * So no author can hide the changes of another. `sum` reveals two different changes under one seq,
  * which only an audit can repair.
+ *
+ * Hosts that hold different changes of a room, because of `read` filters or different follows, have
+ * different digests, so both must load the room at each reconnect to compare it.
  */
 import { toBase64 } from '../../../lib/base/base64.js'
 import { encoder } from '../../../lib/base/json.js'

@@ -8,6 +8,9 @@
  * 2. A room's write waits for that room's due sync, which keeps the bound of `syncMs`. That sync is
  *    then urgent, and overtakes the others.
  * 3. Every second turn goes to the oldest sync, so busy rooms cannot starve a quiet one.
+ *
+ * With `durable: 'sync'`, syncs have no queue of their own, so a write in one room can have to wait
+ * until other rooms' writes are on disk.
  */
 import type { Durable } from '../../../lib/protocol/persistence/journal.js'
 

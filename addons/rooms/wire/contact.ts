@@ -13,6 +13,9 @@ import type { Link } from './link.js'
  * | `refusing` | does not allow the room |
  * | `away` | is dialled again, or has not met the room and is silent, full, or fails to serve it |
  * | `gone` | has lost its stream, and is not dialled |
+ *
+ * A frozen or full peer becomes `away` only after about ten seconds, so `ready()` of a newly opened
+ * room waits that long for it.
  */
 export type Standing = 'unwanted' | 'awaited' | 'refusing' | 'away' | 'gone'
 

@@ -97,6 +97,9 @@ export class SessionSlots {
   /**
    * Chooses the sessions that make way for a waiting room: the finished ones, or else the oldest that
    * has had its turn. On a slow link a catch-up gets a longer turn, unless the waiting room is held.
+   *
+   * With the default limits, a closed room can therefore wait five minutes for each large room
+   * ahead of it.
    */
   sessionsToEnd(now: number, isForHeld: boolean, waiting: number): Attempt[] {
     const { cache, limits: { turnMs, sessionsMax } } = this.context

@@ -17,7 +17,10 @@ import type { HostStateWatch } from '../state/host-state.js'
 import { doubted } from './value-answer.js'
 import { rowOf, type Row } from './status.js'
 
-/** One page. The order by value has no `total`, `found` and `offset`. */
+/**
+ * One page. The order by value has no `total`, `found` and `offset`. `total` includes the names
+ * under `_server/`, even for a request whose `rows` leave them out.
+ */
 export type NamesAnswer = { total?: number; found?: number; offset?: number; rows: Row[]; next: string | null }
 
 const orders = ['name', 'value'] as const

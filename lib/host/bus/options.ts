@@ -20,6 +20,9 @@ export type HearOptions = {
   /**
    * Whether to receive events from before this bus started, if other hosts still keep them. Default
    * false.
+   *
+   * Even without it, this host gets all events of a sender that starts later, as long as the peers
+   * still keep them.
    */
   replay?: boolean | undefined
   /** Whether this bus receives its own events. Default false. */

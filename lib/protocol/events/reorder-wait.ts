@@ -9,6 +9,10 @@
  * So when an author's event skips a number, this host waits. Meanwhile readers give up none of the
  * missing events, and claims about that author are deferred. Only a host's sole peer in sync is
  * believed at once, because no other can bring those events.
+ *
+ * The author's later events and its `settled()` wait too: usually for twelve seconds at most, but
+ * until the events expire if a relaying host has refused one of the author's changes or may not
+ * read it.
  */
 import { topicOf } from '../kinds/event.js'
 import type { Author } from '../log/author.js'

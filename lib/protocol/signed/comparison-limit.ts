@@ -5,6 +5,9 @@
  * life, and for a clear every cell of the set. Each change may make a few comparisons for free. The
  * others are a debt of its identity, which time pays off. Above `comparisonsMax` the identity's
  * changes are refused, and requested again later. So an attacker delays only its own changes.
+ *
+ * Only a signed store has this bound, so in other stores a peer can cause much work by inventing
+ * thousands of writers that clear one set, add to one distinct count or delete one register.
  */
 import type { Replica } from '../replica/replica.js'
 

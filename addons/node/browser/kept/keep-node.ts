@@ -42,6 +42,8 @@ export type KeptNode<S extends Schema = Schema> = {
  *
  * It converts a journal of `openJournal` with this name, which `openJournal` then refuses.
  *
+ * The conversion waits until no page has that journal open with `openJournal`.
+ *
  * @throws GossipError `ERR_OPTION` for a wrong argument, outside a tab, or in a page from plain HTTP.
  * @example
  * ```ts

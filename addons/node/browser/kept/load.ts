@@ -36,7 +36,11 @@ export function checkKeptOptions(options: BrowserNodeOptions): void {
   for (const address of [options.connect ?? []].flat()) pageAddress(address)
 }
 
-/** Rejects like `createNode`, and with `ERR_LOCKED` once the lock is lost. The caller then closes the journal. */
+/**
+ * Rejects like `createNode`, and with `ERR_LOCKED` once the lock is lost. The caller then closes
+ * the journal. A journal that was written with other keys stays unchanged and causes `ERR_JOURNAL`,
+ * unless the site's data was cleared (see `discardIfCleared`).
+ */
 export function loadNode(journal: PackedJournal, lock: TabLock, { connect, ...given }: KeptNodeOptions): Promise<Loaded> {
   const [options, parts] = splitParts({ ...withoutUnsetKey(given), journal })
   const time = options.time ?? realTime

@@ -6,6 +6,9 @@
  *
  * Like TCP's retransmission timeout, the allowance follows the recent acknowledgements, and backs
  * off when the line is overloaded.
+ *
+ * A host that has fallen behind catches up if its connection can carry each write once, but with
+ * large socket buffers that can take minutes.
  */
 import type { Heartbeat } from '../heartbeat.js'
 
