@@ -73,7 +73,7 @@ export class Port {
 
   /** Whether a peer refuses stamps of this host as too far ahead, and nothing else. */
   get isOnlySkewed(): boolean {
-    const codes = this.#core.peers().flatMap(({ refusedByPeer }) => Object.keys(refusedByPeer))
+    const codes = this.#core.streams.peers().flatMap(({ refusedByPeer }) => Object.keys(refusedByPeer))
     return codes.length > 0 && codes.every((code) => code === 'skew')
   }
 
@@ -82,7 +82,8 @@ export class Port {
   }
 
   get hasConnectedPeer(): boolean {
-    return this.#core.peers().some(({ connected }) => connected)
+    const { streams, coherence: { joining, expected } } = this.#core
+    return streams.peers().length > 0 || [...joining.keys()].some((host) => expected.has(host))
   }
 
   get searchCost(): ReturnType<typeof searchCostOf> {
