@@ -33,13 +33,14 @@ export class HistoryWatch {
   #share: HistoryShare = { cells: 0, bytes: 0 }
   /** How many changes the log had stored or dropped when `#share` was estimated. */
   #changes = 0
+  #isCheckDue = false
   /** The twentieths of its limit that the history took at the last alarm. */
   reportedSteps = -Infinity
 
   constructor(private readonly replica: Replica, private readonly onFilling: (filling: Filling) => void) {
     const { cellsMax, bytesMax, authorBytesMax, authorsMax } = replica.limits
     const leastBytes = Math.min(bytesMax, authorBytesMax, cellBytes * Math.min(cellsMax, authorsMax))
-    replica.quota.watchGrowth(leastBytes / steps / 4, () => replica.soon(() => this.#reportIfFilling()))
+    replica.quota.watchGrowth(leastBytes / steps / 4, () => this.#checkSoon())
   }
 
   /** Takes over the `reportedSteps` of an earlier core on the same journal, so that no alarm repeats. */
@@ -69,7 +70,15 @@ export class HistoryWatch {
     return fullest
   }
 
+  /** A start passes hundreds of steps in one turn, and each check may read a sample of the cells. */
+  #checkSoon(): void {
+    if (this.#isCheckDue) return
+    this.#isCheckDue = true
+    this.replica.soon(() => this.#reportIfFilling())
+  }
+
   #reportIfFilling(): void {
+    this.#isCheckDue = false
     const { filling } = this
     if (filling !== null) this.report(filling, filling.history)
   }

@@ -7,6 +7,7 @@ import { budget } from '../../../../addons/entries/kinds.js'
 import { Clock } from '../../../support/clock.js'
 import { slow } from '../../../support/slow.js'
 import { storeAt } from '../../../support/stores.js'
+import { visitsOf } from '../../../support/work.js'
 
 /** Starts a host without a journal, lets it write, and stops it. */
 function visit(clock: Clock, store: Store, write: (guest: Store) => void, options: Partial<StoreOptions> = {}): void {
@@ -175,4 +176,13 @@ test('emits a process warning when the alarm has no listener', async (t) => {
   })
   for (let i = 0; i < 6; i += 1) visit(clock, store, (guest) => countIn(guest, 10))
   t.equal((await warned).name, 'PullGossipWarning')
+})
+
+test('estimates the history once when a start or a burst of writes fills most of a limit in one turn', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { limits: { authorBytesMax: 400_000 } })
+  countIn(store, 700)
+  const visits = visitsOf(() => clock.run(1))
+  t.ok(visits < 30 * 700, `${visits} visits`)
+  t.end()
 })
