@@ -40,7 +40,7 @@ type Counted = Part & { position: number }
 type ExpiringSum = Counted & {
   /** The expiry that the sum includes. */
   expire: Expire
-  /** The value of `#pass` when `bodies` was computed. */
+  /** The value of `pass` when `bodies` was computed. */
   pass: number
 }
 
@@ -52,21 +52,21 @@ export class CellChecksums {
   /** The sum of all buckets and spans. */
   private readonly all = emptyPart()
   /** No span has a lower index. */
-  #lowest = Infinity
+  private lowest = Infinity
   /**
    * Expiries that changed since they were counted. A host without peers never counts, so `empty`
    * must remove the entries of names without cells. A Set would take long to grow to a million.
    */
   private readonly moved: Expiry[] = []
   /** The current mark: a coarse timestamp that each sum gets when it changes (`touched`). */
-  #latest = 0
+  private latest = 0
   /** How often `recount` has restarted the summing of values. */
-  #pass = 0
+  private pass = 0
   /**
    * Cache for the position of the last name, because cells of one name usually follow each other.
    */
-  #lastId = 0
-  #lastPosition = 0
+  private lastId = 0
+  private lastPosition = 0
 
   constructor(
     readonly spanMs: number,
@@ -79,7 +79,7 @@ export class CellChecksums {
    * since before the `oldest` mark.
    */
   mark(latest: number, oldest = latest): void {
-    this.#latest = latest
+    this.latest = latest
     for (const [index, { cells, touched }] of this.spans) if (cells === 0 && touched < oldest) this.spans.delete(index)
   }
 
@@ -88,11 +88,11 @@ export class CellChecksums {
    * collision.
    */
   positionOf(name: Name, part: string): number {
-    if (name.id !== this.#lastId) {
-      this.#lastId = name.id
-      this.#lastPosition = hashFrom(seedOf(name.kind), name.text)
+    if (name.id !== this.lastId) {
+      this.lastId = name.id
+      this.lastPosition = hashFrom(seedOf(name.kind), name.text)
     }
-    return part === '' ? this.#lastPosition : hashFrom(this.#lastPosition, part)
+    return part === '' ? this.lastPosition : hashFrom(this.lastPosition, part)
   }
 
   /** Adds a cell to the checksums, without its value. */
@@ -113,7 +113,7 @@ export class CellChecksums {
 
   /** Removes all values from the checksums, so that they can be counted again. */
   recount(): void {
-    this.#pass += 1
+    this.pass += 1
     this.all.bodies = 0
     for (const part of [...this.buckets.flat(), ...this.spans.values()]) part.bodies = 0
   }
@@ -121,8 +121,8 @@ export class CellChecksums {
   /** Called when the last cell of a name was removed. */
   empty({ expiry }: Name): void {
     if (expiry === null) return
-    this.#unlist(expiry)
-    this.#countExpiry(expiry, -1)
+    this.unlist(expiry)
+    this.countExpiry(expiry, -1)
     expiry.counted = null
   }
 
@@ -132,7 +132,7 @@ export class CellChecksums {
   }
 
   /** Removes an expiry from `moved`. The last one takes its place. */
-  #unlist(expiry: Expiry): void {
+  private unlist(expiry: Expiry): void {
     if (expiry.movedIndex < 0) return
     const last = this.moved.pop() as Expiry
     if (last !== expiry) this.moved[last.movedIndex = expiry.movedIndex] = last
@@ -149,7 +149,7 @@ export class CellChecksums {
   settle(countedTo: number, valuesTo: number, max: number): number {
     let left = max
     for (let expiry = this.moved.at(-1); expiry !== undefined; expiry = this.moved.at(-1)) {
-      this.#unlist(expiry)
+      this.unlist(expiry)
       left -= moveCells + this.move(expiry, countedTo, valuesTo)
       if (left <= 0) break
     }
@@ -160,12 +160,12 @@ export class CellChecksums {
   sumFrom(index: number): Part {
     const sum = { ...this.all }
     const { spans } = this
-    if (index - this.#lowest > spans.size) {
+    if (index - this.lowest > spans.size) {
       for (const [i, span] of spans) if (i < index) addPart(sum, span, -1)
       return sum
     }
-    while (this.#lowest < index && !spans.has(this.#lowest)) this.#lowest += 1
-    for (let i = this.#lowest; i < index; i += 1) {
+    while (this.lowest < index && !spans.has(this.lowest)) this.lowest += 1
+    for (let i = this.lowest; i < index; i += 1) {
       const span = spans.get(i)
       if (span !== undefined) addPart(sum, span, -1)
     }
@@ -192,7 +192,7 @@ export class CellChecksums {
       high,
       bodies: hasValue ? scrambled(low ^ this.hashValue(change)) : 0,
       cells: 1,
-      touched: this.#latest
+      touched: this.latest
     }
   }
 
@@ -201,15 +201,15 @@ export class CellChecksums {
     const position = this.positionOf(name, '')
     const low = lowOf(position, expiryLanes, expire)
     const high = highOf(position, expiryLanes, expire)
-    return { position, low, high, bodies: 0, cells: 0, touched: this.#latest }
+    return { position, low, high, bodies: 0, cells: 0, touched: this.latest }
   }
 
   /** Returns the index of the span that counts a name; `Infinity` if the name does not expire. */
   spanOf({ expiry }: Name): number {
-    return expiry === null ? Infinity : this.#indexOf(this.partOf(expiry).expire)
+    return expiry === null ? Infinity : this.indexOf(this.partOf(expiry).expire)
   }
 
-  #indexOf(expire: Expire): number {
+  private indexOf(expire: Expire): number {
     return Math.floor(momentOf(expire) / this.spanMs)
   }
 
@@ -217,8 +217,8 @@ export class CellChecksums {
     // Object.assign is used because V8 takes microseconds to spread an object and add fields.
     const part = (expiry.counted ??= Object.assign(emptyPart(), { position: 0, expire: null, pass: 0 })) as ExpiringSum
     // Discard a sum of values from an earlier pass.
-    if (part.pass !== this.#pass) part.bodies = 0
-    part.pass = this.#pass
+    if (part.pass !== this.pass) part.bodies = 0
+    part.pass = this.pass
     return part
   }
 
@@ -226,24 +226,24 @@ export class CellChecksums {
   private count(name: Name, counted: Counted, sign: 1 | -1): void {
     addPart(this.all, counted, sign)
     const index = this.spanOf(name)
-    if (index === Infinity) addPart(this.#bucketAt(counted.position), counted, sign)
-    else this.#countInSpan(name, index, counted, sign)
+    if (index === Infinity) addPart(this.bucketAt(counted.position), counted, sign)
+    else this.countInSpan(name, index, counted, sign)
   }
 
-  #bucketAt(position: number): Part {
+  private bucketAt(position: number): Part {
     return (this.buckets[position >>> 26] ??= [])[(position >>> 20) & 63] ??= emptyPart()
   }
 
-  #countInSpan(name: Name, index: number, counted: Part, sign: 1 | -1): void {
+  private countInSpan(name: Name, index: number, counted: Part, sign: 1 | -1): void {
     addPart(this.partOf(name.expiry as Expiry), counted, sign)
     let span = this.spans.get(index)
     if (span === undefined) this.spans.set(index, span = emptyPart())
-    this.#lowest = Math.min(this.#lowest, index)
+    this.lowest = Math.min(this.lowest, index)
     addPart(span, counted, sign)
   }
 
   /** Adds or subtracts the name's expiry, as it was last counted. */
-  #countExpiry(expiry: Expiry, sign: 1 | -1): void {
+  private countExpiry(expiry: Expiry, sign: 1 | -1): void {
     const { expire } = this.partOf(expiry)
     if (expire !== null) this.count(expiry.name, this.end(expiry.name, expire), sign)
   }
@@ -254,23 +254,23 @@ export class CellChecksums {
    */
   private move(expiry: Expiry, countedTo: number, valuesTo: number): number {
     const { name, expire } = expiry
-    const [from, to] = [this.spanOf(name), this.#indexOf(expire)]
+    const [from, to] = [this.spanOf(name), this.indexOf(expire)]
     const part = this.partOf(expiry)
-    this.#countExpiry(expiry, -1)
+    this.countExpiry(expiry, -1)
     const cells = from !== to && Math.max(from, to) === Infinity ? name.cells() : []
     const sum = emptyPart()
     if (from !== to && Math.max(from, to) < Infinity) addPart(sum, part)
-    sum.touched = this.#latest
+    sum.touched = this.latest
     for (const change of cells) {
       if (change.arrival > countedTo) continue
       const one = this.cell(change, change.arrival <= valuesTo)
-      addPart(this.#bucketAt(one.position), one, to === Infinity ? 1 : -1)
+      addPart(this.bucketAt(one.position), one, to === Infinity ? 1 : -1)
       addPart(sum, one)
     }
-    if (from !== to && from < Infinity) this.#countInSpan(name, from, sum, -1)
-    if (from !== to && to < Infinity) this.#countInSpan(name, to, sum, 1)
+    if (from !== to && from < Infinity) this.countInSpan(name, from, sum, -1)
+    if (from !== to && to < Infinity) this.countInSpan(name, to, sum, 1)
     part.expire = expire
-    this.#countExpiry(expiry, 1)
+    this.countExpiry(expiry, 1)
     return cells.length
   }
 }

@@ -55,7 +55,7 @@ export class HashTree {
   part(address: string): Part {
     const sum = emptyPart()
     for (const one of this.checksums) for (const part of one.partsAt(address)) if (part !== undefined) addPart(sum, part)
-    return this.#withValues(sum)
+    return this.withValues(sum)
   }
 
   /**
@@ -112,7 +112,7 @@ export class HashTree {
           const item = { name, part: span === '' ? part : null }
           const position = positionDigits(checksums.positionOf(name, item.part ?? ''))
           for (const depth of depths)
-            subtrees.get(span + position.slice(0, depth))?.add(position, this.#withValues(sumOf()), item)
+            subtrees.get(span + position.slice(0, depth))?.add(position, this.withValues(sumOf()), item)
         }
         const expire = name.expiry?.expire ?? null
         if (expire !== null) add('', () => checksums.end(name, expire))
@@ -133,7 +133,7 @@ export class HashTree {
   }
 
   /** Adds the checksum of the values to the high lane, if the audit compares values. */
-  #withValues(part: Part): Part {
+  private withValues(part: Part): Part {
     if (this.bodies) part.high = (part.high + part.bodies) | 0
     return part
   }
@@ -152,7 +152,7 @@ export class Subtree {
   /**
    * The checksums of the 64 children, then of their 64 children each. A checksum is two numbers.
    */
-  readonly #sums = new Int32Array(2 * 64 * 65)
+  private readonly sums = new Int32Array(2 * 64 * 65)
 
   /** @param space how many more positions the whole scan may collect */
   constructor(readonly address: string, private readonly space: { positions: number }) {}
@@ -160,7 +160,7 @@ export class Subtree {
   /** Returns the checksum at this address extended by one or two digits. */
   sumOf(more: string): Sum {
     const at = 2 * (numberIn(more, 0, more.length) + (more.length > 1 ? 64 : 0))
-    return { low: this.#sums[at] as number, high: this.#sums[at + 1] as number }
+    return { low: this.sums[at] as number, high: this.sums[at + 1] as number }
   }
 
   /** Returns the child with this digit. */
@@ -176,8 +176,8 @@ export class Subtree {
   add(position: string, { low, high }: Sum, item: Item): void {
     const both = numberIn(position.padEnd(6, 'A'), depthOf(this.address), 2)
     for (const at of [2 * (both >>> 6), 2 * (64 + both)]) {
-      this.#sums[at] = (this.#sums[at] as number) + low
-      this.#sums[at + 1] = (this.#sums[at + 1] as number) + high
+      this.sums[at] = (this.sums[at] as number) + low
+      this.sums[at + 1] = (this.sums[at + 1] as number) + high
     }
     const { positions, space } = this
     const known = positions?.get(position)

@@ -30,15 +30,15 @@ const pieceLength = 16_384
 type Version = { readonly end: number; readonly outline: string }
 
 export class NameHash {
-  #last: { hash: string; version: Version } | null = null
+  private last: { hash: string; version: Version } | null = null
   /** The callbacks of `prepare`. It is running while there are any. */
-  #waiting: (() => void)[] = []
+  private waiting: (() => void)[] = []
 
   constructor(private readonly replica: Replica, readonly text: string, readonly kinds: readonly string[]) {}
 
   /** The present hash; null if it would have to be computed. */
   get known(): string | null {
-    return this.#last !== null && this.#isPresent(this.#last.version) ? this.#last.hash : null
+    return this.last !== null && this.isPresent(this.last.version) ? this.last.hash : null
   }
 
   /** Returns the present hash. */
@@ -46,36 +46,36 @@ export class NameHash {
     const { known } = this
     if (known !== null) return known
     let steps = 0
-    for (const some of this.#compute()) steps += some
+    for (const some of this.compute()) steps += some
     this.replica.slicer.spend(steps, () => {})
-    return this.#last?.hash as string
+    return this.last?.hash as string
   }
 
   /** Computes the hash in slices, and then calls `done`. For a small name, that is mostly during this call. */
   prepare(done: () => void): void {
-    if (this.#waiting.push(done) === 1) void this.replica.slicer.run(this.#prepare())
+    if (this.waiting.push(done) === 1) void this.replica.slicer.run(this.hashInSteps())
   }
 
   /** Ends `prepare` for good, without its callbacks. */
   cancel(): void {
-    this.#waiting = []
+    this.waiting = []
   }
 
-  *#prepare(): Work {
+  private *hashInSteps(): Work {
     for (let tries = 0; tries < triesMax && this.known === null; tries += 1) {
-      for (const steps of this.#compute()) {
+      for (const steps of this.compute()) {
         yield steps
-        if (this.#waiting.length === 0) return
+        if (this.waiting.length === 0) return
       }
     }
-    for (const done of this.#waiting.splice(0)) done()
+    for (const done of this.waiting.splice(0)) done()
   }
 
-  /** Sets `#last`, unless it notices that the names have changed during a pause. */
-  *#compute(): Work {
+  /** Sets `last`, unless it notices that the names have changed during a pause. */
+  private *compute(): Work {
     const { replica, replica: { log } } = this
-    const version = { end: log.end, outline: this.#outline() }
-    const names = this.#names()
+    const version = { end: log.end, outline: this.outline() }
+    const names = this.names()
     const lines = names.map(({ kind, expiry }) => JSON.stringify([kind, expiry?.expire ?? null]))
     for (const name of names) {
       const kind = replica.kind(name.kind)
@@ -92,23 +92,23 @@ export class NameHash {
         yield 1 + Math.ceil(line.length / stepLength)
       }
     }
-    if (!this.#isPresent(version)) return
+    if (!this.isPresent(version)) return
     const hash = yield* hashOfLines(yield* sortInSteps(lines, byBytes))
-    this.#last = { hash, version }
+    this.last = { hash, version }
   }
 
   /** Each write gets a new arrival, and a drop alone lowers the size. So writes need not report here. */
-  #isPresent({ end, outline }: Version): boolean {
-    if (outline !== this.#outline()) return false
+  private isPresent({ end, outline }: Version): boolean {
+    if (outline !== this.outline()) return false
     return end === this.replica.log.end ||
-      this.#names().every((name) => name.someCells(1, ({ arrival }) => arrival > end).length === 0)
+      this.names().every((name) => name.someCells(1, ({ arrival }) => arrival > end).length === 0)
   }
 
-  #outline(): string {
-    return JSON.stringify(this.#names().map(({ id, size, expiry }) => [id, size, expiry?.expire]))
+  private outline(): string {
+    return JSON.stringify(this.names().map(({ id, size, expiry }) => [id, size, expiry?.expire]))
   }
 
-  #names(): Name[] {
+  private names(): Name[] {
     const { names } = this.replica.log
     return [...new Set(this.kinds)].flatMap((kind) => names.find(kind, this.text) ?? []).filter(({ isEmpty }) => !isEmpty)
   }

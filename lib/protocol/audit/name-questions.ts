@@ -18,8 +18,8 @@ export class NameQuestions {
   private readonly open = new Map<number, (hash: string | null) => void>()
   /** Questions that are not sent yet. */
   private readonly waiting: Message[] = []
-  #asked = 0
-  #isClosed = false
+  private asked = 0
+  private isClosed = false
 
   constructor(private readonly session: Session) {}
 
@@ -29,10 +29,10 @@ export class NameQuestions {
    */
   ask(ours: NameHash, done: (isEqual: boolean | null) => void): void {
     ours.prepare(() => {
-      if (this.#isClosed) return done(null)
-      this.#asked += 1
-      this.open.set(this.#asked, (hash) => done(hash === null ? null : hash === ours.read()))
-      this.waiting.push({ g: [0, this.#asked], r: [ours.text, [...ours.kinds]] })
+      if (this.isClosed) return done(null)
+      this.asked += 1
+      this.open.set(this.asked, (hash) => done(hash === null ? null : hash === ours.read()))
+      this.waiting.push({ g: [0, this.asked], r: [ours.text, [...ours.kinds]] })
       this.session.wake()
     })
   }
@@ -49,7 +49,7 @@ export class NameQuestions {
 
   /** Fails all open questions, because the session has ended. */
   close(): void {
-    this.#isClosed = true
+    this.isClosed = true
     for (const done of this.open.values()) done(null)
     this.open.clear()
   }
@@ -57,40 +57,40 @@ export class NameQuestions {
 
 /** Answers the peer's questions, one after the other. */
 export class NameAnswers {
-  readonly #queue: { number: number; hash: NameHash }[] = []
+  private readonly queue: { number: number; hash: NameHash }[] = []
   /** The state of the first answer. */
-  #state: 'new' | 'hashing' | 'ready' = 'new'
+  private state: 'new' | 'hashing' | 'ready' = 'new'
 
   constructor(private readonly session: Session) {}
 
   add(number: number, text: string, kinds: readonly string[]): void {
-    if (this.#queue.length < answersMax) this.#queue.push({ number, hash: new NameHash(this.session.replica, text, kinds) })
+    if (this.queue.length < answersMax) this.queue.push({ number, hash: new NameHash(this.session.replica, text, kinds) })
   }
 
   /** Whether `next` has work. */
   get isDue(): boolean {
-    return this.#queue.length > 0 && this.#state !== 'hashing'
+    return this.queue.length > 0 && this.state !== 'hashing'
   }
 
   /** Returns the next answer; null if none is ready. The session is woken when one gets ready. */
   next(): Message | null {
-    const [first] = this.#queue
+    const [first] = this.queue
     if (first === undefined) return null
-    if (this.#state === 'new') this.#prepare(first.hash)
-    if (this.#state !== 'ready') return null
-    this.#state = 'new'
-    this.#queue.shift()
+    if (this.state === 'new') this.prepare(first.hash)
+    if (this.state !== 'ready') return null
+    this.state = 'new'
+    this.queue.shift()
     return { g: [0, first.number], h: first.hash.read() }
   }
 
   close(): void {
-    for (const { hash } of this.#queue.splice(0)) hash.cancel()
+    for (const { hash } of this.queue.splice(0)) hash.cancel()
   }
 
-  #prepare(hash: NameHash): void {
-    this.#state = 'hashing'
+  private prepare(hash: NameHash): void {
+    this.state = 'hashing'
     hash.prepare(() => {
-      this.#state = 'ready'
+      this.state = 'ready'
       this.session.wake()
     })
   }

@@ -35,88 +35,88 @@ type Dropped = { author: Author; seq: Seq; arrival: number; endsAt: number; newe
 type Miss = { event: Dropped; older?: Peer | undefined; toldTo: number }
 
 export class MissedEvents {
-  #last: Dropped | null = null
-  readonly #suspects = new LazyMap<string, Dropped>()
-  readonly #misses = new LazyMap<string, Miss>()
+  private last: Dropped | null = null
+  private readonly suspects = new LazyMap<string, Dropped>()
+  private readonly misses = new LazyMap<string, Miss>()
   /** The last event of rule 4. */
-  #unsent: Miss | null = null
-  #calls = 0
+  private unsent: Miss | null = null
+  private calls = 0
 
   constructor(private readonly replica: Replica) {}
 
   /** Call when one of this host's events was dropped. `isUnsent` says that no peer was there to get it. */
   dropped({ author, seq, expire, arrival }: Change, isUnsent: boolean, stalled: readonly Session[]): void {
     const { newest, unansweredCount } = this.replica.sessions
-    const event = this.#last = { author, seq, arrival, endsAt: momentOf(expire), newest }
-    if (isUnsent) this.#unsent = { event, toldTo: this.#calls }
-    if (isUnsent && unansweredCount === 0) remember(this.#suspects, anyone, event)
-    for (const { name } of stalled) remember(this.#misses, name, { event, toldTo: Infinity })
+    const event = this.last = { author, seq, arrival, endsAt: momentOf(expire), newest }
+    if (isUnsent) this.unsent = { event, toldTo: this.calls }
+    if (isUnsent && unansweredCount === 0) remember(this.suspects, anyone, event)
+    for (const { name } of stalled) remember(this.misses, name, { event, toldTo: Infinity })
   }
 
   /** Call when an absence of a host or an address ends. It is judged only now, so that no event visits all absent hosts. */
   endAbsence(host: string, { peer, logEnd, newest }: Absence): void {
-    const event = this.#last
+    const event = this.last
     if (event === null) return
     if (peer === null ? event.arrival > logEnd : event.newest >= newest && !has(peer, event))
-      remember(this.#suspects, host, event)
+      remember(this.suspects, host, event)
   }
 
   /** Call when a session has ended. The events that it was sent may not have arrived. */
   ended(session: Session): void {
     const { peer, sends } = session
-    const event = this.#lastDuring(session)
+    const event = this.lastDuring(session)
     if (peer === null || !sends || event === null || has(peer, event)) return
-    if (this.replica.sessions.with(peer.host).every((one) => one === session)) remember(this.#suspects, peer.host, event)
+    if (this.replica.sessions.with(peer.host).every((one) => one === session)) remember(this.suspects, peer.host, event)
   }
 
   /** Call when a session has its peer's first vector. */
   meet(session: Session, peer: Peer): void {
-    if (this.#last === null || !session.sends) return
+    if (this.last === null || !session.sends) return
     // It may have been sent before a restart.
-    if (this.#unsent !== null && has(peer, this.#unsent.event)) this.#unsent = null
+    if (this.unsent !== null && has(peer, this.unsent.event)) this.unsent = null
     const older = this.replica.sessions.with(peer.host).find((one) => one !== session)
-    const unsent = peer.greeting.features.has('dials') ? undefined : this.#take(anyone)
+    const unsent = peer.greeting.features.has('dials') ? undefined : this.take(anyone)
     const events = [
-      this.#take(peer.host),
-      this.#take(session.options.id),
-      older && this.#lastDuring(older),
+      this.take(peer.host),
+      this.take(session.options.id),
+      older && this.lastDuring(older),
       unsent && this.replica.clock() < unsent.endsAt ? unsent : null
     ]
     const event = events.find((one) => one && !has(peer, one))
-    if (event) remember(this.#misses, peer.host, { event, older: older?.peer ?? undefined, toldTo: Infinity })
+    if (event) remember(this.misses, peer.host, { event, older: older?.peer ?? undefined, toldTo: Infinity })
   }
 
   /** Call when `settled` begins. The result takes the hosts that have confirmed, and returns those that have missed events. */
   watch(): (hosts: readonly string[]) => string[] {
-    const call = this.#calls += 1
+    const call = this.calls += 1
     return (hosts) =>
       hosts.filter((host) => {
-        const miss = this.#missOf(host)
-        if (miss === undefined || call > miss.toldTo) return call <= (this.#unsent?.toldTo ?? 0)
-        miss.toldTo = Math.min(miss.toldTo, this.#calls)
+        const miss = this.missOf(host)
+        if (miss === undefined || call > miss.toldTo) return call <= (this.unsent?.toldTo ?? 0)
+        miss.toldTo = Math.min(miss.toldTo, this.calls)
         return true
       })
   }
 
   /** Whether a host has missed an event that has not expired, and no call of `settled` has said so. */
   isUntold(host: string): boolean {
-    const miss = this.#missOf(host)
+    const miss = this.missOf(host)
     return miss?.toldTo === Infinity && this.replica.clock() < miss.event.endsAt
   }
 
-  #missOf(host: string): Miss | undefined {
-    const miss = this.#misses.get(host)
+  private missOf(host: string): Miss | undefined {
+    const miss = this.misses.get(host)
     return miss?.older !== undefined && has(miss.older, miss.event) ? undefined : miss
   }
 
-  #lastDuring({ number }: Session): Dropped | null {
-    return this.#last !== null && number <= this.#last.newest ? this.#last : null
+  private lastDuring({ number }: Session): Dropped | null {
+    return this.last !== null && number <= this.last.newest ? this.last : null
   }
 
-  #take(name: string | null): Dropped | undefined {
+  private take(name: string | null): Dropped | undefined {
     if (name === null) return undefined
-    const event = this.#suspects.get(name)
-    this.#suspects.delete(name)
+    const event = this.suspects.get(name)
+    this.suspects.delete(name)
     return event
   }
 }

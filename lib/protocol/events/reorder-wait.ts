@@ -35,11 +35,11 @@ type Wait = { after: Seq; before: Seq; claims: Map<Session, () => void> }
 export class ReorderWait {
   /** When the wait ends, on the sessions' clock; `Infinity` if there is none. */
   endsAt = Infinity
-  #endsAtMax = Infinity
-  #waits = new Map<Author, Wait>()
-  #beganAt = 0
+  private endsAtMax = Infinity
+  private waits = new Map<Author, Wait>()
+  private beganAt = 0
   /** How long the wait has lasted, while `tick` ends it; else 0. */
-  #spentMs = 0
+  private spentMs = 0
 
   /** `onEnd` is called after a wait, once its claims are believed. */
   constructor(private readonly onEnd: () => void) {}
@@ -47,72 +47,72 @@ export class ReorderWait {
   /** Call when a session has brought an event. `before` was its author's latest one in the topic. */
   noteArrival(event: Change, before: Change | undefined, topic: Topic, from: Session): void {
     const { author, seq } = event
-    const wait = this.#waits.get(author)
-    if (wait !== undefined && seq < wait.before) return this.#prolong(from.heartbeat.heardAt)
-    if (this.#skips(event, before, topic, from)) {
-      this.#waits.set(author, { after: before?.seq ?? 0, claims: new Map(), ...wait, before: seq })
-      if (wait === undefined) this.#prolong(from.heartbeat.heardAt)
+    const wait = this.waits.get(author)
+    if (wait !== undefined && seq < wait.before) return this.prolong(from.heartbeat.heardAt)
+    if (this.skips(event, before, topic, from)) {
+      this.waits.set(author, { after: before?.seq ?? 0, claims: new Map(), ...wait, before: seq })
+      if (wait === undefined) this.prolong(from.heartbeat.heardAt)
     }
     // A waiting event must not expire. The other half of its time is for asking the peers.
-    if (this.precede(event)) this.#endBy(from.heartbeat.heardAt + (momentOf(event.expire) - from.replica.clock()) / 2)
+    if (this.precede(event)) this.endBy(from.heartbeat.heardAt + (momentOf(event.expire) - from.replica.clock()) / 2)
   }
 
   /** Whether events before this one may still come. */
   precede({ author, seq }: Change): boolean {
-    return seq > (this.#waitOf(author)?.after ?? Infinity)
+    return seq > (this.waitOf(author)?.after ?? Infinity)
   }
 
   /** Whether a peer's claim about an author must wait. */
   doubts(author: Author, by: Session): boolean {
-    return this.#waits.size > 0 && this.#waitOf(author) !== undefined && hasOtherRoute(by)
+    return this.waits.size > 0 && this.waitOf(author) !== undefined && hasOtherRoute(by)
   }
 
   /** Runs `believe` when the wait ends, unless the same peer claims again before. */
   defer(author: Author, by: Session, believe: () => void): void {
-    this.#waits.get(author)?.claims.set(by, believe)
+    this.waits.get(author)?.claims.set(by, believe)
   }
 
   /** Call when an author leaves the log. */
   forget(author: Author): void {
-    this.#waits.delete(author)
+    this.waits.delete(author)
   }
 
   tick(now: number): void {
     if (now < this.endsAt) return
-    this.#spentMs = now - this.#beganAt
+    this.spentMs = now - this.beganAt
     this.end()
-    this.#spentMs = 0
+    this.spentMs = 0
   }
 
   /** How long an event may still wait for the answers of peers. It must not expire meanwhile. */
   answerMsFor({ expire }: Change, clock: number): number {
-    return Math.min(Math.max(answerMsMin, waitMsMax - this.#spentMs), (momentOf(expire) - clock) / 2)
+    return Math.min(Math.max(answerMsMin, waitMsMax - this.spentMs), (momentOf(expire) - clock) / 2)
   }
 
   /** Ends the wait, if there is one. */
   end(): void {
     if (this.endsAt === Infinity) return
-    const waits = this.#waits
-    this.#waits = new Map()
-    this.endsAt = this.#endsAtMax = Infinity
+    const waits = this.waits
+    this.waits = new Map()
+    this.endsAt = this.endsAtMax = Infinity
     for (const { claims } of waits.values()) for (const believe of claims.values()) believe()
     this.onEnd()
   }
 
-  #prolong(now: number): void {
-    if (this.endsAt === Infinity) this.#beganAt = now
-    this.#endsAtMax = Math.min(this.#endsAtMax, now + waitMsMax)
-    this.endsAt = Math.min(this.#endsAtMax, now + quietMs)
+  private prolong(now: number): void {
+    if (this.endsAt === Infinity) this.beganAt = now
+    this.endsAtMax = Math.min(this.endsAtMax, now + waitMsMax)
+    this.endsAt = Math.min(this.endsAtMax, now + quietMs)
   }
 
-  #endBy(time: number): void {
-    this.#endsAtMax = Math.min(this.#endsAtMax, time)
+  private endBy(time: number): void {
+    this.endsAtMax = Math.min(this.endsAtMax, time)
     this.endsAt = Math.min(this.endsAt, time)
   }
 
   /** Returns an author's wait, unless nothing is missing any more. */
-  #waitOf(author: Author): Wait | undefined {
-    const wait = this.#waits.get(author)
+  private waitOf(author: Author): Wait | undefined {
+    const wait = this.waits.get(author)
     return wait !== undefined && author.held.have < wait.before ? wait : undefined
   }
 
@@ -122,7 +122,7 @@ export class ReorderWait {
    * If no earlier number is known, those events have mostly expired long ago. Then only a new
    * session is suspect, so that the first event after a quiet time is not delayed.
    */
-  #skips({ author, seq, part, name }: Change, before: Change | undefined, topic: Topic, from: Session): boolean {
+  private skips({ author, seq, part, name }: Change, before: Change | undefined, topic: Topic, from: Session): boolean {
     if (seq <= author.held.have) return false
     const isSameTopic = before !== undefined && (topic.name !== null || topicOf(before.name.text) === topicOf(name.text))
     const read = topic.progress.get(author.id)?.number ?? null

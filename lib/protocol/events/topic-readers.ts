@@ -84,7 +84,7 @@ export class TopicReaders {
         if (event.author !== own && event.arrival <= end && !awaits(event)) events.push(event)
       })
       events.sort((a, b) => Number(a.part) - Number(b.part))
-      this.#replay(reader, events)
+      this.replay(reader, events)
       cursor.after = 0
     })
   }
@@ -100,7 +100,7 @@ export class TopicReaders {
   }
 
   /** Delivers sorted events to one reader, and reports the gaps between them. */
-  #replay(reader: TopicReader, events: readonly Change[]): void {
+  private replay(reader: TopicReader, events: readonly Change[]): void {
     const lastNumbers = new Map<Author, number>()
     for (const event of events) {
       if (!this.cursors.has(reader)) return

@@ -80,7 +80,7 @@ export class Topic {
    */
   from = 0
   /** No event that counts arrived up to here. A million other changes may precede the oldest one. */
-  #searchedTo = 0
+  private searchedTo = 0
   /**
    * Each author's latest event. It is held beyond `max`, so that other hosts can detect what they
    * missed. An author is missing here if its latest event has expired, even if earlier events have
@@ -149,8 +149,8 @@ export class Topic {
 
   /** Returns the oldest event that counts against `max`, or null. */
   oldest(): Change | null {
-    const oldest = this.counted > 0 ? this.first(Math.max(this.from, this.#searchedTo)) : null
-    if (oldest !== null) this.#searchedTo = oldest.arrival - 1
+    const oldest = this.counted > 0 ? this.first(Math.max(this.from, this.searchedTo)) : null
+    if (oldest !== null) this.searchedTo = oldest.arrival - 1
     return oldest
   }
 
@@ -257,7 +257,7 @@ export class Topic {
 
   /** Schedules a changed journal entry for writing. */
   note(type: 't' | 'm' | 's', id?: string): void {
-    this.replica.writer?.note(this.#keyOf(type, id), () => this.#valueOf(type, id))
+    this.replica.writer?.note(this.keyOf(type, id), () => this.valueOf(type, id))
   }
 
   *entries(): Generator<[key: string, value: string], void, undefined> {
@@ -265,8 +265,8 @@ export class Topic {
     for (const id of this.progress.keys()) keys.push(['m', id])
     for (const id of this.droppedTo.keys()) keys.push(['s', id])
     for (const [type, id] of keys) {
-      const value = this.#valueOf(type, id)
-      if (value !== null) yield [this.#keyOf(type, id), value]
+      const value = this.valueOf(type, id)
+      if (value !== null) yield [this.keyOf(type, id), value]
     }
   }
 
@@ -290,12 +290,12 @@ export class Topic {
     return true
   }
 
-  #keyOf(type: string, id?: string): string {
+  private keyOf(type: string, id?: string): string {
     return type + JSON.stringify(id === undefined ? [this.name] : [this.name, id])
   }
 
   /** Returns the value of a journal entry; null if the entry is not needed. */
-  #valueOf(type: 't' | 'm' | 's', id = ''): string | null {
+  private valueOf(type: 't' | 'm' | 's', id = ''): string | null {
     const { log, own } = this.replica
     if (type === 't') return JSON.stringify([this.ownDroppedTo, own.life, this.since, this.met])
     if (type === 'm') {

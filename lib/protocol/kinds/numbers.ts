@@ -80,20 +80,20 @@ export const integer: Whole<number> = {
  * and the result is rounded only once.
  */
 export class ExactSum {
-  #sum = 0
-  #carried = 0n
+  private sum = 0
+  private carried = 0n
 
   add(n: number): void {
-    const next = this.#sum + n
-    if (Number.isSafeInteger(next)) this.#sum = next
+    const next = this.sum + n
+    if (Number.isSafeInteger(next)) this.sum = next
     else {
-      this.#carried += BigInt(this.#sum)
-      this.#sum = n
+      this.carried += BigInt(this.sum)
+      this.sum = n
     }
   }
 
   get value(): number {
-    return this.#carried === 0n ? this.#sum : Number(this.#carried + BigInt(this.#sum))
+    return this.carried === 0n ? this.sum : Number(this.carried + BigInt(this.sum))
   }
 }
 

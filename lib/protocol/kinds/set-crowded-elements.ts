@@ -20,63 +20,63 @@ export function crowdOf(name: Name, part: string): Crowd | undefined {
 }
 
 class Crowds implements Tracker {
-  readonly #byPart = new Map<string, Crowd>()
+  private readonly byPart = new Map<string, Crowd>()
 
   constructor(private readonly name: Name) {}
 
   at(part: string): Crowd {
-    let crowd = this.#byPart.get(part)
-    if (crowd === undefined) this.#byPart.set(part, crowd = new Crowd(this.name, part))
+    let crowd = this.byPart.get(part)
+    if (crowd === undefined) this.byPart.set(part, crowd = new Crowd(this.name, part))
     return crowd
   }
 
   change({ author, part }: Change, before: unknown, after: unknown): void {
-    const crowd = this.#byPart.get(part)
+    const crowd = this.byPart.get(part)
     crowd?.change(author, before, after)
-    if (crowd !== undefined && this.name.sizeAt(part) < uncrowdedMax >> 1) this.#byPart.delete(part)
+    if (crowd !== undefined && this.name.sizeAt(part) < uncrowdedMax >> 1) this.byPart.delete(part)
   }
 }
 
 class Crowd {
-  readonly #writers = new Map<string, Author>()
+  private readonly writers = new Map<string, Author>()
   /** By an author's id, the writers that remove adds of that author. */
-  readonly #removers = new MultiMap<Author>()
-  readonly #adders = new Set<Author>()
+  private readonly removers = new MultiMap<Author>()
+  private readonly adders = new Set<Author>()
 
   constructor(private readonly name: Name, private readonly part: string) {
     for (const { author, body } of name.cells(part)) this.change(author, undefined, body)
   }
 
   change(author: Author, before: unknown, after: unknown): void {
-    if (after === undefined) this.#writers.delete(author.id)
-    else this.#writers.set(author.id, author)
-    if (addedOf(after) === 0) this.#adders.delete(author)
-    else this.#adders.add(author)
-    for (const id of removedOf(before).keys()) this.#removers.delete(id, author)
-    for (const id of removedOf(after).keys()) this.#removers.add(id, author)
+    if (after === undefined) this.writers.delete(author.id)
+    else this.writers.set(author.id, author)
+    if (addedOf(after) === 0) this.adders.delete(author)
+    else this.adders.add(author)
+    for (const id of removedOf(before).keys()) this.removers.delete(id, author)
+    for (const id of removedOf(after).keys()) this.removers.add(id, author)
   }
 
   /** The cells of the authors that a cell names, and the cells that name its author. */
   around({ author, body }: Change): Change[] {
-    const named = [...removedOf(body).keys()].flatMap((id) => this.#writers.get(id) ?? [])
-    return this.#cellsOf(new Set([...named, ...this.#removers.of(author.id)]))
+    const named = [...removedOf(body).keys()].flatMap((id) => this.writers.get(id) ?? [])
+    return this.cellsOf(new Set([...named, ...this.removers.of(author.id)]))
   }
 
   hasLiveAdd(): boolean {
     const cleared = clearedIn(this.name)
-    let left = this.#adders.size
-    for (const author of this.#adders) {
+    let left = this.adders.size
+    for (const author of this.adders) {
       if (left-- === 0) break
       const cell = this.name.find(author, this.part) as Change
-      if (survives(cell, cleared) && survives(cell, removedBy(this.#cellsOf(this.#removers.of(author.id))))) return true
+      if (survives(cell, cleared) && survives(cell, removedBy(this.cellsOf(this.removers.of(author.id))))) return true
       // The next call begins with the adds that may be live.
-      this.#adders.delete(author)
-      this.#adders.add(author)
+      this.adders.delete(author)
+      this.adders.add(author)
     }
     return false
   }
 
-  #cellsOf(authors: Iterable<Author>): Change[] {
+  private cellsOf(authors: Iterable<Author>): Change[] {
     return [...authors].map((author) => this.name.find(author, this.part) as Change)
   }
 }

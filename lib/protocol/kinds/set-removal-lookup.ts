@@ -50,40 +50,40 @@ export function survives({ author: { id }, body }: Change, removed: Removed): bo
 /** Merges many bodies when they are first asked. */
 class MergedRemovals implements Removed {
   /** For each author, the highest removed seq, and how many bodies have it. */
-  #highest: Map<string, { seq: Seq; count: number }> | null = null
+  private highest: Map<string, { seq: Seq; count: number }> | null = null
   /** Single adds may be millions, and only reads need them. */
-  #singles: Map<string, Set<Seq>> | null = null
+  private singles: Map<string, Set<Seq>> | null = null
 
   constructor(private readonly bodies: () => readonly unknown[]) {}
 
   uptoOf(id: string): Seq {
-    if (this.#highest === null) {
-      this.#highest = new Map()
-      for (const body of this.bodies()) this.#add(body)
+    if (this.highest === null) {
+      this.highest = new Map()
+      for (const body of this.bodies()) this.add(body)
     }
-    return this.#highest.get(id)?.seq ?? 0
+    return this.highest.get(id)?.seq ?? 0
   }
 
   hasSingle(id: string, seq: Seq): boolean {
-    return (this.#singles ??= byAuthor(this.bodies().flatMap(singleAddsOf))).get(id)?.has(seq) === true
+    return (this.singles ??= byAuthor(this.bodies().flatMap(singleAddsOf))).get(id)?.has(seq) === true
   }
 
   /** Call after one of the bodies was replaced. Undefined stands for no body. */
   protected replace(before: unknown, after: unknown): void {
-    if (seenOf(before).size + seenOf(after).size > 0) this.#singles = null
-    this.#add(after)
+    if (seenOf(before).size + seenOf(after).size > 0) this.singles = null
+    this.add(after)
     for (const [id, seq] of removedOf(before)) {
-      const highest = this.#highest?.get(id)
+      const highest = this.highest?.get(id)
       if (highest?.seq !== seq) continue
       highest.count -= 1
-      if (highest.count === 0) this.#highest = null
+      if (highest.count === 0) this.highest = null
     }
   }
 
-  #add(body: unknown): void {
+  private add(body: unknown): void {
     for (const [id, seq] of removedOf(body)) {
-      const highest = this.#highest?.get(id)
-      if (highest === undefined || seq > highest.seq) this.#highest?.set(id, { seq, count: 1 })
+      const highest = this.highest?.get(id)
+      if (highest === undefined || seq > highest.seq) this.highest?.set(id, { seq, count: 1 })
       else if (seq === highest.seq) highest.count += 1
     }
   }

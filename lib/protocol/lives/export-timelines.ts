@@ -22,7 +22,7 @@ import { branchOf, cutAt, jsonOf, readTimeline, sharedBy, type Timeline } from '
 import { isExpire, type Fields } from '../wire/checks.js'
 
 export class ExportedTimelines {
-  readonly #written = new WeakMap<Author, Timeline>()
+  private readonly written = new WeakMap<Author, Timeline>()
 
   constructor(private readonly replica: Replica) {}
 
@@ -32,12 +32,12 @@ export class ExportedTimelines {
     if (timeline === null) return null
     const { replica } = this
     const unconfirmed = replica.unconfirmed?.of(author) ?? null
-    const writer = this.#writerLacking(change)
+    const writer = this.writerLacking(change)
     const earlier = inOrder(unconfirmed?.earlierOf(change), writer?.overwritten.earlierOf(change))
-    const isDue = writer !== null || this.#written.get(author) !== timeline
+    const isDue = writer !== null || this.written.get(author) !== timeline
     const counts = unconfirmed === null || change.seq <= unconfirmed.since ? [] : markedContents(unconfirmed, change)
     if (!isDue && earlier.length + counts.length === 0) return null
-    this.#written.set(author, timeline)
+    this.written.set(author, timeline)
     const kind = replica.kind(name.kind)
     // An import refuses a line that is longer than two frames. Only clears of sets are that large.
     const fits = earlier.reduce((bytes, { body }) => bytes + kind.bytes(body), 0) <= replica.limits.frameBytesMax
@@ -50,7 +50,7 @@ export class ExportedTimelines {
   }
 
   /** Returns the journal's writer if a crash may take this change of this host; else null. */
-  #writerLacking({ author, seq }: Change): Replica['writer'] {
+  private writerLacking({ author, seq }: Change): Replica['writer'] {
     const { own, writer } = this.replica
     return author === own && writer !== null && seq > writer.safeTo ? writer : null
   }
@@ -68,20 +68,20 @@ type Branch = { id: string; timeline: Timeline | null; cut: Seq }
 export type Placed = Content & { id: string; timeline: Timeline | null }
 
 export class ImportedTimelines {
-  readonly #branches = new Map<string, Branch[]>()
+  private readonly branches = new Map<string, Branch[]>()
 
   constructor(private readonly replica: Replica) {}
 
   /** Reads the fields `starts` and `since` of a line. */
   read({ author: id, starts, since }: Fields): void {
     if (starts === undefined || typeof id !== 'string' || readAuthor(id) === null) return
-    if (this.#branches.size >= this.replica.limits.authorsMax && !this.#branches.has(id)) return
-    this.#branches.set(id, this.branchesOf(id, readTimeline(starts), isCount(since) ? since : Infinity))
+    if (this.branches.size >= this.replica.limits.authorsMax && !this.branches.has(id)) return
+    this.branches.set(id, this.branchesOf(id, readTimeline(starts), isCount(since) ? since : Infinity))
   }
 
   /** Returns the changes that a line stands for. The last one has the line's own content. */
   place(id: string, kind: Kind, part: string, content: Content, { was, marked }: Fields): Placed[] {
-    const branches = this.#branches.get(id) ?? []
+    const branches = this.branches.get(id) ?? []
     const [{ timeline = null, cut = Infinity } = {}] = branches
     const body = content.seq > cut ? kind.decode(content.body, part) : undefined
     if (body === undefined) return [{ ...content, id, timeline }]

@@ -15,15 +15,15 @@ import { sharedBy } from './timeline.js'
 import type { UnconfirmedWrites } from './unconfirmed-writes.js'
 
 export class ReturnedWrites {
-  readonly #bySeq = new Map<Seq, Incoming>()
+  private readonly bySeq = new Map<Seq, Incoming>()
   /** Unconfirmed changes of earlier starts that this start overwrote or dropped, by seq. */
-  readonly #replaced = new Map<Seq, Change>()
+  private readonly replaced = new Map<Seq, Change>()
 
   constructor(private readonly replica: Replica, private readonly writes: UnconfirmedWrites) {}
 
   /** The returned writes so far. */
   get changes(): Iterable<Incoming> {
-    return this.#bySeq.values()
+    return this.bySeq.values()
   }
 
   /**
@@ -40,28 +40,28 @@ export class ReturnedWrites {
     if (shared?.hasOther === false && seq <= upto) {
       writes.notePublished(upto)
       if (this.isCutOff(change)) return this.forkAt(writes.publishedTo, change)
-    } else if (shared?.isCertain === true && !this.#staysExported(seq)) return this.forkAt(Math.max(since, upto), change)
+    } else if (shared?.isCertain === true && !this.staysExported(seq)) return this.forkAt(Math.max(since, upto), change)
     else if (!writes.isOwn) {
       // Without timelines, a copy cannot know what the original will decide.
       writes.trust(change)
       return false
-    } else if (!this.#isReturnedByContent(change)) return this.forkAt(Math.max(writes.publishedTo, upto), change)
-    this.#bySeq.set(seq, change)
+    } else if (!this.isReturnedByContent(change)) return this.forkAt(Math.max(writes.publishedTo, upto), change)
+    this.bySeq.set(seq, change)
     return true
   }
 
   /** Whether a peer that holds the author up to `top`, and sends no more, confirms the writes. */
   isConfirmedBy(top: Seq): boolean {
-    return !this.writes.isOwn || top <= this.writes.publishedTo || this.#bySeq.has(top)
+    return !this.writes.isOwn || top <= this.writes.publishedTo || this.bySeq.has(top)
   }
 
   /** Call before a change of the author is overwritten or dropped. */
   noteReplaced(change: Change): void {
-    if (change.seq > this.writes.from && change.seq <= this.writes.loaded) this.#replaced.set(change.seq, copyOf(change))
+    if (change.seq > this.writes.from && change.seq <= this.writes.loaded) this.replaced.set(change.seq, copyOf(change))
   }
 
   /** Whether importers hold the change under this author, and will not move it. */
-  #staysExported(seq: Seq): boolean {
+  private staysExported(seq: Seq): boolean {
     return !this.replica.cautions.movesCopiedWrites && seq > this.writes.since && seq <= this.writes.publishedTo
   }
 
@@ -78,7 +78,7 @@ export class ReturnedWrites {
    */
   private isCutOff({ seq, kind, text, part }: Incoming): boolean {
     const { writes, writes: { author, since, loaded } } = this
-    if (seq > loaded || this.#replaced.has(seq)) return false
+    if (seq > loaded || this.replaced.has(seq)) return false
     const cell = this.replica.log.names.find(kind.kind, text)?.find(author, part)
     const nextStart = author.timeline?.starts.find(([, first]) => first > seq)?.[1] ?? Infinity
     const last = (cell === undefined ? [] : [...writes.earlierOf(cell), cell]).filter((was) => was.seq < nextStart).at(-1)
@@ -90,12 +90,12 @@ export class ReturnedWrites {
    * Guesses whether a change is a returned write, if timelines do not say it. The guess is wrong if a
    * restored host has repeated a lost change exactly.
    */
-  #isReturnedByContent(incoming: Incoming): boolean {
+  private isReturnedByContent(incoming: Incoming): boolean {
     const { author, since, publishedTo, loaded } = this.writes
     const { seq, from } = incoming
     if (seq <= publishedTo && seq > since) return true
     if (seq > loaded) return false
-    const stored = author.liveAt(seq) ?? this.#replaced.get(seq)
+    const stored = author.liveAt(seq) ?? this.replaced.get(seq)
     // If the change with this seq was overwritten before this start, nothing is left to compare.
     // Then guess by the source. An import (`from` is 0) is most likely an older export, so a returned write.
     // A peer most likely has a change that the journal lost.

@@ -20,7 +20,7 @@ type Position = Pick<Change, 'author' | 'seq'>
 
 export class BatchCells {
   /** This host's latest change that a batch has stored, even if that batch was incomplete. */
-  #lastOwn: Position | null = null
+  private lastOwn: Position | null = null
 
   constructor(private readonly replica: Replica) {}
 
@@ -28,7 +28,7 @@ export class BatchCells {
   collect(arrived: Change[], end: number, left = cellsMax): boolean {
     return this.replica.log.arrivals.after(end, (change) => {
       arrived.push(change)
-      left -= this.#cellsIn(change)
+      left -= this.cellsIn(change)
       return left > 0
     })
   }
@@ -39,10 +39,10 @@ export class BatchCells {
    */
   collectAhead(end: number, completeTo: Seq, left = aheadCellsMax): Change[] {
     const ahead: Change[] = []
-    this.replica.own.series.after(Math.max(completeTo, this.#storedTo), (change) => {
+    this.replica.own.series.after(Math.max(completeTo, this.storedTo), (change) => {
       if (change.arrival <= end) return true
       ahead.push(change)
-      left -= this.#cellsIn(change)
+      left -= this.cellsIn(change)
       return left >= 0
     })
     return left >= 0 ? ahead : []
@@ -51,24 +51,24 @@ export class BatchCells {
   /** Call with the cells of a batch. Returns a function to call once that batch is stored. */
   begin(cells: readonly Change[]): () => void {
     const { own } = this.replica
-    const seq = Math.max(this.#storedTo, cells.findLast(({ author }) => author === own)?.seq ?? 0)
+    const seq = Math.max(this.storedTo, cells.findLast(({ author }) => author === own)?.seq ?? 0)
     return () => {
-      this.#lastOwn = { author: own, seq }
+      this.lastOwn = { author: own, seq }
     }
   }
 
   /** Whether a write of this host arrived after `end`, and was not stored ahead. Transient changes do not count. */
   hasUnstoredWrites(end: number): boolean {
     const last = this.replica.own.series.last((change) => !isTransient(change))
-    return last !== undefined && last.arrival > end && last.seq > this.#storedTo
+    return last !== undefined && last.arrival > end && last.seq > this.storedTo
   }
 
   /** The highest seq of this host that a batch has stored. Peers may still have to wait for it. */
-  get #storedTo(): Seq {
-    return this.#lastOwn?.author === this.replica.own ? this.#lastOwn.seq : 0
+  private get storedTo(): Seq {
+    return this.lastOwn?.author === this.replica.own ? this.lastOwn.seq : 0
   }
 
-  #cellsIn({ body, name }: Change): number {
+  private cellsIn({ body, name }: Change): number {
     return typeof body === 'number' ? 1 : 1 + Math.floor(this.replica.kind(name.kind).weight(body) / cellBytes)
   }
 }

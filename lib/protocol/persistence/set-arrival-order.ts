@@ -9,31 +9,31 @@ import type { Name } from '../log/names.js'
 
 export class SetArrivalOrder {
   /** The stored arrival of each loaded cell, by row. */
-  readonly #arrivals: number[] = []
+  private readonly arrivals: number[] = []
   /** The stored arrival of the cell that was loaded last, by the id of its name. */
-  readonly #lastArrivals = new Map<number, number>()
-  readonly #shuffled = new Map<number, Name>()
-  #highest = 0
+  private readonly lastArrivals = new Map<number, number>()
+  private readonly shuffled = new Map<number, Name>()
+  private highest = 0
 
   constructor(private readonly log: Log) {}
 
   /** Call for each cell that is loaded. Versions up to 0.8.0 stored no arrival, so their cells come first. */
   note({ name, name: { id }, row }: Change, stored: unknown): void {
     const arrival = typeof stored === 'number' ? stored : 0
-    if (arrival < (this.#lastArrivals.get(id) ?? 0)) this.#shuffled.set(id, name)
-    this.#arrivals[row] = arrival
-    this.#lastArrivals.set(id, arrival)
-    this.#highest = Math.max(this.#highest, arrival)
+    if (arrival < (this.lastArrivals.get(id) ?? 0)) this.shuffled.set(id, name)
+    this.arrivals[row] = arrival
+    this.lastArrivals.set(id, arrival)
+    this.highest = Math.max(this.highest, arrival)
   }
 
   /** Call after the last cell. Changes that arrive from now on get higher arrivals than all stored ones. */
   *restore(): Work {
     const { log } = this
-    const storedOf = ({ row }: Change): number => this.#arrivals[row] ?? 0
-    for (const name of this.#shuffled.values()) {
+    const storedOf = ({ row }: Change): number => this.arrivals[row] ?? 0
+    for (const name of this.shuffled.values()) {
       const cells = name.cells().sort((a, b) => storedOf(a) - storedOf(b) || a.arrival - b.arrival)
       yield* forEachInSteps(cells, 2, (cell) => log.put(cell.author, cell.seq, name, cell.part, cell.expire, cell.body, 0, cell))
     }
-    log.raiseEnd(this.#highest)
+    log.raiseEnd(this.highest)
   }
 }

@@ -25,11 +25,11 @@ export function transactionsOf(replica: Replica): Transactions | undefined {
 }
 
 export class Transactions {
-  /** The number of calls of `#add`. */
+  /** The number of calls of `add`. */
   added = 0
   /** The entries that no complete batch has yet, with the value of `added` at their last update. */
-  readonly #open = new LazyMap<string, { getEntries: () => Entry[]; added: number }>()
-  #records = 0
+  private readonly open = new LazyMap<string, { getEntries: () => Entry[]; added: number }>()
+  private records = 0
 
   constructor(private readonly replica: Replica, private readonly writer: JournalWriter) {}
 
@@ -40,7 +40,7 @@ export class Transactions {
   commit(key: string, name: Pick<Name, 'kind' | 'text'> | null): void {
     const { writer } = this
     const getValue = (): string | null => writer.visits.get(key) ?? null
-    this.#add(key, () => [[key, getValue()]])
+    this.add(key, () => [[key, getValue()]])
     writer.noteLast(key, getValue)
     if (name !== null) this.commitCells(name)
   }
@@ -48,27 +48,27 @@ export class Transactions {
   /** Like `commit`, for the cells and markers alone. Call it in the turn of the write. */
   commitCells(name: Pick<Name, 'kind' | 'text'>): void {
     const { replica, writer: { writtenTo } } = this
-    this.#add(nameKey(name), () => {
+    this.add(nameKey(name), () => {
       const found = replica.log.names.find(name.kind, name.text)
       return [found, found?.markers].flatMap((one) => (one === undefined ? [] : ownEntriesAfter(replica, one, writtenTo)))
     })
   }
 
   /** `getEntries` is called for each record. It replaces an earlier function with the same `id`. */
-  #add(id: string, getEntries: () => Entry[]): void {
-    this.#open.set(id, { getEntries, added: this.added += 1 })
+  private add(id: string, getEntries: () => Entry[]): void {
+    this.open.set(id, { getEntries, added: this.added += 1 })
   }
 
   /** Returns a new redo record, or null if none is needed. */
   record(): [key: string, value: string] | null {
-    if (this.#open.size === 0) return null
-    const entries = [...this.#open.values()].flatMap(({ getEntries }) => getEntries())
-    return [`x${this.#records += 1}`, JSON.stringify(entries)]
+    if (this.open.size === 0) return null
+    const entries = [...this.open.values()].flatMap(({ getEntries }) => getEntries())
+    return [`x${this.records += 1}`, JSON.stringify(entries)]
   }
 
   /** Notes that a batch is complete. `added` is the value from the time when it was built. */
   settle(added: number): void {
-    for (const [key, one] of this.#open) if (one.added <= added) this.#open.delete(key)
+    for (const [key, one] of this.open) if (one.added <= added) this.open.delete(key)
   }
 }
 

@@ -11,10 +11,10 @@ type Mentioned = ReadonlyMap<string, unknown>
 
 export class AuthorMentions {
   /** How many bodies mention an author, by its id. */
-  readonly #counts = new LazyMap<string, number>()
+  private readonly counts = new LazyMap<string, number>()
 
   has(author: Author): boolean {
-    return this.#counts.has(author.id)
+    return this.counts.has(author.id)
   }
 
   /** Counts a stored body instead of the cell's earlier one, if there was one. */
@@ -27,9 +27,9 @@ export class AuthorMentions {
   /** Counts the authors in a body. `more` is 1 for a stored body, -1 for a removed one. */
   count(authors: Mentioned, more: 1 | -1): void {
     for (const id of authors.keys()) {
-      const count = (this.#counts.get(id) ?? 0) + more
-      if (count > 0) this.#counts.set(id, count)
-      else this.#counts.delete(id)
+      const count = (this.counts.get(id) ?? 0) + more
+      if (count > 0) this.counts.set(id, count)
+      else this.counts.delete(id)
     }
   }
 }

@@ -39,7 +39,7 @@ export class Conflicts {
   /** Whether a change that an audit brought replaces the one that its cell holds. */
   wins(kind: Kind, held: Change | undefined, { seq, expire, body }: Incoming): boolean {
     const { replica } = this
-    if (held?.seq !== seq || !this.#compares(kind)) return false
+    if (held?.seq !== seq || !this.compares(kind)) return false
     const { part, name, author } = held
     const kept = kind.decode(body, part)
     const order = kept === undefined ? 0 : compared(kind, part, { expire, body: kept }, held)
@@ -70,11 +70,11 @@ export class Conflicts {
   answerForged(change: Incoming): boolean {
     const { kind, seq } = change
     const { replica, replica: { own } } = this
-    if (!replica.isWritable || !this.#compares(kind)) return false
-    const canOverwrite = !this.#mayBeReal(change) && seq < seqsMax
+    if (!replica.isWritable || !this.compares(kind)) return false
+    const canOverwrite = !this.mayBeReal(change) && seq < seqsMax
     // A forgery that stays is accepted when it next arrives, as if this host had dropped it. But if
     // another cell has its seq, this life would refuse the forgery for ever.
-    if (!canOverwrite || (!this.#overwrite(change) && own.liveAt(seq)?.from === 0)) replica.beginNewLife()
+    if (!canOverwrite || (!this.overwrite(change) && own.liveAt(seq)?.from === 0)) replica.beginNewLife()
     return replica.own !== own
   }
 
@@ -82,7 +82,7 @@ export class Conflicts {
    * Writes the real content of a cell above a forged seq. Returns false if another cell supersedes
    * that write, which then reaches no peer.
    */
-  #overwrite({ kind, seq, text, part }: Incoming): boolean {
+  private overwrite({ kind, seq, text, part }: Incoming): boolean {
     const { replica, replica: { own, log } } = this
     own.held.raise(seq)
     const name = log.names.find(kind.kind, text)
@@ -94,7 +94,7 @@ export class Conflicts {
    * Whether this host may have written a change before its restart. The journal may have lost it.
    * Or this host dropped its cell, and a peer has brought back an older content.
    */
-  #mayBeReal(change: Incoming): boolean {
+  private mayBeReal(change: Incoming): boolean {
     const { kind, seq, text, part } = change
     const { own, resumed, timelines, dropped } = this.replica
     if (own !== resumed) return false
@@ -103,7 +103,7 @@ export class Conflicts {
   }
 
   /** Whether audits cover a kind. For other kinds, no audit can have found a difference. */
-  #compares({ kind }: Kind): boolean {
+  private compares({ kind }: Kind): boolean {
     return this.replica.log.checksums?.of(kind) !== undefined
   }
 }

@@ -12,7 +12,7 @@ const bitsCount = 2 ** 20
 
 export class DroppedCells {
   /** Null until a cell is dropped. */
-  #bits: Uint8Array | null = null
+  private bits: Uint8Array | null = null
 
   constructor(
     private readonly key: HashKey,
@@ -21,18 +21,18 @@ export class DroppedCells {
   ) {}
 
   add(kind: string, text: string, part: string): void {
-    const bits = this.#bits ??= new Uint8Array(bitsCount / 8)
-    const bit = this.#bitOf(kind, text, part)
+    const bits = this.bits ??= new Uint8Array(bitsCount / 8)
+    const bit = this.bitOf(kind, text, part)
     bits[bit >> 3] = (bits[bit >> 3] as number) | 1 << (bit & 7)
   }
 
   /** Whether this host may have written a change into this cell, and dropped it. */
   mayHave(seq: Seq, kind: string, text: string, part: string): boolean {
-    const bit = this.#bitOf(kind, text, part)
-    return seq <= this.unknownUpto || ((this.#bits?.[bit >> 3] ?? 0) & 1 << (bit & 7)) !== 0
+    const bit = this.bitOf(kind, text, part)
+    return seq <= this.unknownUpto || ((this.bits?.[bit >> 3] ?? 0) & 1 << (bit & 7)) !== 0
   }
 
-  #bitOf(kind: string, text: string, part: string): number {
+  private bitOf(kind: string, text: string, part: string): number {
     return hashOf(`${kind} ${text} ${part}`, this.key) & (bitsCount - 1)
   }
 }

@@ -10,18 +10,18 @@ export const repeatsMax = 10_000
 
 export class Repeats {
   /** By the arrival of a repeat, the arrival of the change that it first repeated. */
-  #origins: BoundedMap<number, number> | null = null
+  private origins: BoundedMap<number, number> | null = null
 
   /** Call it before the change that gets `arrival` overwrites `cell`. A cell's first change is its own origin. */
   note(cell: Change | undefined, arrival: number): void {
     const origin = cell === undefined ? arrival : this.originOf(cell) ?? cell.arrival
-    this.#origins ??= new BoundedMap(repeatsMax)
-    if (cell !== undefined) this.#origins.delete(cell.arrival)
-    this.#origins.set(arrival, origin)
+    this.origins ??= new BoundedMap(repeatsMax)
+    if (cell !== undefined) this.origins.delete(cell.arrival)
+    this.origins.set(arrival, origin)
   }
 
   /** The arrival of the change that this one repeats; undefined if it says something new. */
   originOf(change: Change): number | undefined {
-    return this.#origins?.get(change.arrival)
+    return this.origins?.get(change.arrival)
   }
 }

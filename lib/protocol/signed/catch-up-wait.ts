@@ -14,19 +14,19 @@ const authorMs = 250
 
 export class CatchUpWait {
   /** When the session first had nothing else to send. */
-  #beganAt = Infinity
+  private beganAt = Infinity
   /** How many changes have arrived, and `session.heardAt` after the last of them. */
-  #changesIn = -1
-  #changedAt = 0
+  private changesIn = -1
+  private changedAt = 0
 
   constructor(private readonly session: Session) {}
 
   /** Call whenever the session has nothing else to send. */
   note(now: number): void {
     const { counts: { changesIn }, heardAt } = this.session
-    this.#beganAt = Math.min(this.#beganAt, now)
-    if (changesIn !== this.#changesIn) this.#changedAt = heardAt
-    this.#changesIn = changesIn
+    this.beganAt = Math.min(this.beganAt, now)
+    if (changesIn !== this.changesIn) this.changedAt = heardAt
+    this.changesIn = changesIn
   }
 
   /** Whether the peer is still sending what this host lacked, or has just begun to follow. */
@@ -39,12 +39,12 @@ export class CatchUpWait {
   canWait(now: number): boolean {
     const { counts, peer, replica: { limits } } = this.session
     const carried = Math.min(peer?.vector.size ?? 0, counts.changesIn - counts.duplicates + counts.changesOut)
-    return now < this.#beganAt + limits.timeoutMs + authorMs * carried
+    return now < this.beganAt + limits.timeoutMs + authorMs * carried
   }
 
   /** Time alone would not show it, because one frame of changes may take many seconds on a slow line. */
   private isQuiet(): boolean {
     const { heardAt, replica: { limits } } = this.session
-    return heardAt >= this.#changedAt + quietShare * limits.pingMs
+    return heardAt >= this.changedAt + quietShare * limits.pingMs
   }
 }

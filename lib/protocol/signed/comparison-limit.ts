@@ -30,7 +30,7 @@ export class ComparisonLimit {
   /** Returns whether an identity's changes must wait. If so, sessions ask for them again later. */
   isExceeded(debt: Debt): boolean {
     const { clock, lifetimes, limits: { comparisonsMax, askMs } } = this.replica
-    if (debt.owed <= comparisonsMax || this.#payOff(debt) <= comparisonsMax) return false
+    if (debt.owed <= comparisonsMax || this.payOff(debt) <= comparisonsMax) return false
     lifetimes.askAgainAt(clock() + askMs)
     return true
   }
@@ -38,12 +38,12 @@ export class ComparisonLimit {
   /** Charges the comparisons of one change. `before` was `made` before it. */
   charge(debt: Debt, before: number): void {
     const more = this.made - before - freeComparisons
-    if (more > 0) this.#payOff(debt)
+    if (more > 0) this.payOff(debt)
     debt.owed = Math.max(0, debt.owed + more)
   }
 
   /** Time pays off `comparisonsMax` between two requests. Returns the rest. */
-  #payOff(debt: Debt): number {
+  private payOff(debt: Debt): number {
     const { clock, limits: { comparisonsMax, askMs } } = this.replica
     const now = clock()
     debt.owed = Math.max(0, debt.owed - Math.max(0, now - debt.owedAt) * comparisonsMax / askMs)

@@ -78,22 +78,22 @@ type Compared = {
 }
 
 export class DigestComparison {
-  readonly #compared = new WeakMap<Author, Compared>()
+  private readonly compared = new WeakMap<Author, Compared>()
   /** The authors that the next round looks at; null before the first, which looks at all. */
-  #watched: Set<Author> | null = null
-  #roundAt: number | null = null
-  #stating: Stated[] = []
+  private watched: Set<Author> | null = null
+  private roundAt: number | null = null
+  private stating: Stated[] = []
   /** The first digests are nearly always equal, which one symbol shows. */
-  private readonly sketch: Sketch<Stated> = new Sketch(this.session, 1, (result) => this.#applyComparison(result))
-  readonly #asking: [id: string, above: Seq][] = []
-  /** The rounds whose digests wait in `#stating` for their sketch. */
-  #gatheredRounds = 0
-  #hasGathered = false
+  private readonly sketch: Sketch<Stated> = new Sketch(this.session, 1, (result) => this.applyComparison(result))
+  private readonly asking: [id: string, above: Seq][] = []
+  /** The rounds whose digests wait in `stating` for their sketch. */
+  private gatheredRounds = 0
+  private hasGathered = false
   /** Whether the last round met a digest that was still being computed. */
-  #isComputing = false
+  private isComputing = false
   /** How many authors the last round met for the first time. None of them is quiet yet. */
-  #newAuthors = 0
-  readonly #catchUp = new CatchUpWait(this.session)
+  private newAuthors = 0
+  private readonly catchUp = new CatchUpWait(this.session)
 
   constructor(
     private readonly session: Session,
@@ -103,32 +103,32 @@ export class DigestComparison {
   ) {}
 
   watch(author: Author): void {
-    this.#watched?.add(author)
+    this.watched?.add(author)
   }
 
   /** Forgets what both ends said about an author, because one of them has dropped its cells. */
   reset(author: Author): void {
-    this.#compared.delete(author)
+    this.compared.delete(author)
     this.watch(author)
   }
 
   /** Whether further rounds are needed. They follow only pings. */
   get isBusy(): boolean {
     const { withholds, peerWithholds } = this.session
-    return !withholds && !peerWithholds && (this.#watched?.size !== 0 || this.#isGathering)
+    return !withholds && !peerWithholds && (this.watched?.size !== 0 || this.isGathering)
   }
 
-  get #usesSketch(): boolean {
+  private get usesSketch(): boolean {
     return this.session.signed?.bothKnowSketches === true
   }
 
-  get #isGathering(): boolean {
-    return !this.#hasGathered && this.#usesSketch
+  private get isGathering(): boolean {
+    return !this.hasGathered && this.usesSketch
   }
 
   /** Call when an author leaves the log. */
   forget(author: Author): void {
-    this.#watched?.delete(author)
+    this.watched?.delete(author)
   }
 
   /**
@@ -137,26 +137,26 @@ export class DigestComparison {
    * @throws GossipError `ERR_FRAME` for symbols that are not due.
    */
   receive({ digests, sums, tally }: AuthorDigests): void {
-    this.#recordAll(Object.entries(digests))
+    this.recordAll(Object.entries(digests))
     if (sums === undefined) return
-    must(this.#usesSketch, 'sums')
+    must(this.usesSketch, 'sums')
     this.sketch.receive({ sums, tally })
   }
 
-  #applyComparison({ equal, differing }: Outcome<Stated>): void {
-    this.#stating = differing
-    this.#recordAll(equal)
+  private applyComparison({ equal, differing }: Outcome<Stated>): void {
+    this.stating = differing
+    this.recordAll(equal)
   }
 
-  #recordAll(digests: readonly Stated[]): void {
+  private recordAll(digests: readonly Stated[]): void {
     const { log } = this.session.replica
     for (const [key, digest] of digests) {
       const markAt = log.author(key) === undefined ? key.lastIndexOf(lastingMark) : -1
       const author = log.author(markAt < 0 ? key : key.slice(0, markAt))
       if (author === undefined) continue
-      const compared = this.#comparedOf(author)
+      const compared = this.comparedOf(author)
       if (markAt < 0) compared.whole.theirs = digest
-      else this.#recordLasting(compared, Number(key.slice(markAt + lastingMark.length) || Infinity), digest)
+      else this.recordLasting(compared, Number(key.slice(markAt + lastingMark.length) || Infinity), digest)
       this.watch(author)
     }
   }
@@ -169,45 +169,45 @@ export class DigestComparison {
     const isIdle = session.serving && (!session.sends || sender.isServed) && sender.barrier?.hasFrames !== true
     if (!isIdle || session.withholds || session.peerWithholds) return null
     if (this.sketch.isWaiting) return null
-    const isDue = now >= (this.#roundAt ?? now)
-    if (this.#isGathering) return this.#gather(now, isDue)
-    if (isDue && this.#stating.length + this.#asking.length === 0) this.#round(now)
-    if (this.#stating.length > 0) return { digests: Object.fromEntries(this.#stating.splice(0, digestsMax)) }
-    return this.#asking.length === 0 ? null : { w: Object.fromEntries(this.#asking.splice(0, digestsMax)) }
+    const isDue = now >= (this.roundAt ?? now)
+    if (this.isGathering) return this.gather(now, isDue)
+    if (isDue && this.stating.length + this.asking.length === 0) this.round(now)
+    if (this.stating.length > 0) return { digests: Object.fromEntries(this.stating.splice(0, digestsMax)) }
+    return this.asking.length === 0 ? null : { w: Object.fromEntries(this.asking.splice(0, digestsMax)) }
   }
 
   /** Does one of the first rounds if it is due. After the last of them, begins to compare their digests. */
-  #gather(now: number, isDue: boolean): Frame | null {
-    this.#catchUp.note(now)
+  private gather(now: number, isDue: boolean): Frame | null {
+    this.catchUp.note(now)
     if (!isDue || this.awaitsCatchUp(now)) return null
-    this.#round(now)
+    this.round(now)
     // A follow graph brings its authors hop by hop. After each hop, the count begins again.
-    const hasGrown = this.#newAuthors > fewSymbols && this.#catchUp.canWait(now)
-    this.#gatheredRounds = hasGrown ? 1 : this.#gatheredRounds + 1
-    this.#hasGathered = this.#gatheredRounds >= (this.#isComputing ? sketchRoundMax : sketchRoundMin)
-    return this.#hasGathered ? this.#compareGathered(now) : null
+    const hasGrown = this.newAuthors > fewSymbols && this.catchUp.canWait(now)
+    this.gatheredRounds = hasGrown ? 1 : this.gatheredRounds + 1
+    this.hasGathered = this.gatheredRounds >= (this.isComputing ? sketchRoundMax : sketchRoundMin)
+    return this.hasGathered ? this.compareGathered(now) : null
   }
 
   private awaitsCatchUp(now: number): boolean {
-    return this.#catchUp.isUnderWay && this.#catchUp.canWait(now)
+    return this.catchUp.isUnderWay && this.catchUp.canWait(now)
   }
 
-  #compareGathered(now: number): Frame | null {
+  private compareGathered(now: number): Frame | null {
     // A later round may have stated an author again.
-    this.sketch.begin([...new Map(this.#stating.splice(0))], ([key, digest]) => `${key} ${digest}\n`)
+    this.sketch.begin([...new Map(this.stating.splice(0))], ([key, digest]) => `${key} ${digest}\n`)
     return this.next(now)
   }
 
   /** The later horizon wins. If the peer's clock is far ahead, only cells that never expire are compared. */
-  #recordLasting(compared: Compared, horizon: number, digest: string): void {
+  private recordLasting(compared: Compared, horizon: number, digest: string): void {
     const { clock, limits: { skewMsMax } } = this.session.replica
-    const isUsable = horizon % horizonStepMs === 0 && horizon <= clock() + skewMsMax + this.#horizonSpanMs
+    const isUsable = horizon % horizonStepMs === 0 && horizon <= clock() + skewMsMax + this.horizonSpanMs
     this.raiseHorizon(compared, isUsable ? horizon : Infinity)
     if (horizon === compared.horizon) compared.lasting.theirs = digest
   }
 
   /** This host's own horizons are multiples of this span. */
-  get #horizonSpanMs(): number {
+  private get horizonSpanMs(): number {
     return Math.ceil(horizonPings * this.session.replica.limits.pingMs / horizonStepMs) * horizonStepMs
   }
 
@@ -218,58 +218,58 @@ export class DigestComparison {
     compared.lasting = { ...newTrack(), rounds: compared.lasting.rounds }
   }
 
-  #round(now: number): void {
+  private round(now: number): void {
     const { peer, replica, repeats } = this.session
-    this.#roundAt = now + roundShare * replica.limits.pingMs
-    this.#isComputing = false
-    this.#newAuthors = 0
+    this.roundAt = now + roundShare * replica.limits.pingMs
+    this.isComputing = false
+    this.newAuthors = 0
     this.spreadChanges()
-    const watched = this.#watched ??= new Set((peer ?? replica.log).everyAuthor())
-    for (const author of watched) if (this.#isSettled(author, now)) watched.delete(author)
-    if (this.#asking.length > 0) repeats.allowResend()
+    const watched = this.watched ??= new Set((peer ?? replica.log).everyAuthor())
+    for (const author of watched) if (this.isSettled(author, now)) watched.delete(author)
+    if (this.asking.length > 0) repeats.allowResend()
     replica.auditCounts.rounds += 1
-    replica.auditCounts.differences += this.#asking.length
+    replica.auditCounts.differences += this.asking.length
   }
 
   /** Does one round for an author. Returns false if the next round must look at it again. */
-  #isSettled(author: Author, now: number): boolean {
+  private isSettled(author: Author, now: number): boolean {
     const { peer, sender, replica: { signing, unconfirmed } } = this.session
     if (peer?.wants(author) !== true || signing?.wants(author.id) !== true) return true
     // A digest would put the unconfirmed writes into a seal, which peers get with older changes.
     if (unconfirmed?.of(author) !== undefined) return false
-    const compared = this.#comparedOf(author)
+    const compared = this.comparedOf(author)
     const hasPaused = author.held.seen === compared.top && !sender.backlog.heldBack.has(author)
-    if (compared.top < 0) this.#newAuthors += 1
+    if (compared.top < 0) this.newAuthors += 1
     compared.top = author.held.seen
-    return this.#compareAll(author, compared, hasPaused, now)
+    return this.compareAll(author, compared, hasPaused, now)
   }
 
   /** Compares an author's digests, and asks if one has differed for too long. True if both are equal. */
-  #compareAll(author: Author, compared: Compared, hasPaused: boolean, now: number): boolean {
+  private compareAll(author: Author, compared: Compared, hasPaused: boolean, now: number): boolean {
     const { whole } = compared
     const hasShrunk = this.hasShrunk(whole, author.series.size)
     if (hasShrunk) compared.shrankAt = now
     const { digest = null, expiresAt = Infinity } = hasPaused && !hasShrunk ? this.digests.of(author) : {}
-    this.#isComputing ||= hasPaused && !hasShrunk && digest === null
+    this.isComputing ||= hasPaused && !hasShrunk && digest === null
     const skewRounds = this.skewRounds(Math.min(now - compared.shrankAt, expiresAt - this.session.replica.clock()))
-    const isWholeEqual = this.#compare(author, '', whole, digest)
+    const isWholeEqual = this.compare(author, '', whole, digest)
     const usesLasting = skewRounds > 0 || compared.horizon > this.session.replica.clock()
-    const isLastingEqual = !usesLasting || this.#compareLasting(author, compared, hasPaused)
+    const isLastingEqual = !usesLasting || this.compareLasting(author, compared, hasPaused)
     const hasDiffered = whole.rounds >= differingRounds + skewRounds || compared.lasting.rounds >= differingRounds
     if (hasDiffered) this.ask(author, compared, now)
     return isWholeEqual && isLastingEqual
   }
 
-  /** Like `#compare`, for the lasting digest. It is unknown if its cells have become fewer. */
-  #compareLasting(author: Author, compared: Compared, hasPaused: boolean): boolean {
-    const [clock, spanMs] = [this.session.replica.clock(), this.#horizonSpanMs]
+  /** Like `compare`, for the lasting digest. It is unknown if its cells have become fewer. */
+  private compareLasting(author: Author, compared: Compared, hasPaused: boolean): boolean {
+    const [clock, spanMs] = [this.session.replica.clock(), this.horizonSpanMs]
     this.raiseHorizon(compared, (Math.floor(clock / spanMs) + 1) * spanMs)
     const { horizon, lasting } = compared
     const { digest = null, size = 0 } = hasPaused ? this.digests.lastingOf(author, horizon, clock) : {}
     // Each new horizon needs a new digest. The rounds stay while it is computed.
     if (hasPaused && digest === null) return false
     const mark = horizon === Infinity ? lastingMark : lastingMark + horizon
-    return this.#compare(author, mark, lasting, digest === null || this.hasShrunk(lasting, size) ? null : digest)
+    return this.compare(author, mark, lasting, digest === null || this.hasShrunk(lasting, size) ? null : digest)
   }
 
   /** Whether cells have gone since the last call. A relay's repairs and replays never make them fewer. */
@@ -286,7 +286,7 @@ export class DigestComparison {
   }
 
   /** States a digest if it is new. Returns false while it is unknown, or differs from the peer's. */
-  #compare(author: Author, mark: string, track: Track, digest: string | null): boolean {
+  private compare(author: Author, mark: string, track: Track, digest: string | null): boolean {
     const { sends, receives } = this.session
     const isEqual = !receives || (track.theirs ?? digest) === digest
     if (track.theirs !== null) track.rounds = digest === null || isEqual ? 0 : track.rounds + 1
@@ -294,7 +294,7 @@ export class DigestComparison {
     // An author without cells is stated only to correct an earlier digest.
     if (sends && track.ours !== digest && (author.series.size > 0 || track.ours !== null)) {
       track.ours = digest
-      this.#stating.push([author.id + mark, digest])
+      this.stating.push([author.id + mark, digest])
     }
     return isEqual
   }
@@ -306,7 +306,7 @@ export class DigestComparison {
   private ask(author: Author, compared: Compared, now: number): void {
     const isWhole = now >= compared.askAt
     if (!isWhole && compared.top <= compared.askedTop) return
-    this.#asking.push([author.id, isWhole ? 0 : compared.askedTop])
+    this.asking.push([author.id, isWhole ? 0 : compared.askedTop])
     compared.askedTop = compared.top
     compared.whole.rounds = compared.lasting.rounds = 0
     if (!isWhole) return
@@ -314,9 +314,9 @@ export class DigestComparison {
     compared.askAt = now + compared.waitMs
   }
 
-  #comparedOf(author: Author): Compared {
+  private comparedOf(author: Author): Compared {
     const { pingMs } = this.session.replica.limits
-    const compared = this.#compared.get(author) ??
+    const compared = this.compared.get(author) ??
       {
         top: -1,
         shrankAt: -Infinity,
@@ -327,7 +327,7 @@ export class DigestComparison {
         askAt: -Infinity,
         waitMs: pingMs
       }
-    this.#compared.set(author, compared)
+    this.compared.set(author, compared)
     return compared
   }
 }

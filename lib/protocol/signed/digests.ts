@@ -30,59 +30,59 @@ const outlasts = (expiresAt: number, horizon: number): boolean => expiresAt > ho
 
 export class Digests {
   /** The authors whose cells changed since `takeChanged`. */
-  #changed = new Set<Author>()
-  readonly #known = new WeakMap<Author, Digested>()
+  private changed = new Set<Author>()
+  private readonly known = new WeakMap<Author, Digested>()
   /** The digests of the cells that expire after a horizon, by that horizon. */
-  readonly #lasting = new WeakMap<Author, Map<number, Digested>>()
+  private readonly lasting = new WeakMap<Author, Map<number, Digested>>()
 
   constructor(private readonly cryptography: Cryptography, private readonly seals: Seals, private readonly slicer: Slicer) {}
 
   /** Call after a cell of the author was stored or dropped. `expiresAt` is the expiry of a dropped cell. */
   note(author: Author, expiresAt = Infinity): void {
-    this.#changed.add(author)
-    const lasting = this.#lasting.get(author)
+    this.changed.add(author)
+    const lasting = this.lasting.get(author)
     if (lasting === undefined) return
     for (const horizon of lasting.keys()) if (outlasts(expiresAt, horizon)) lasting.delete(horizon)
   }
 
   forget(author: Author): void {
-    this.#changed.delete(author)
+    this.changed.delete(author)
   }
 
   /** Returns the authors that changed since the last call, and forgets their digests. */
   takeChanged(): ReadonlySet<Author> {
-    const changed = this.#changed
-    this.#changed = new Set()
-    for (const author of changed) this.#known.delete(author)
+    const changed = this.changed
+    this.changed = new Set()
+    for (const author of changed) this.known.delete(author)
     return changed
   }
 
   /** Returns an author's digest. Call `takeChanged` first. */
   of(author: Author): Readonly<Digested> {
-    const known = this.#known.get(author)
+    const known = this.known.get(author)
     if (known !== undefined) return known
     const result = newDigested()
-    this.#known.set(author, result)
-    return this.#compute(author, result, -Infinity, () => !this.#changed.has(author) && this.#known.get(author) === result)
+    this.known.set(author, result)
+    return this.compute(author, result, -Infinity, () => !this.changed.has(author) && this.known.get(author) === result)
   }
 
   /** Returns the digest of an author's cells that expire after `horizon`, or never. `clock` is this host's time. */
   lastingOf(author: Author, horizon: number, clock: number): Readonly<Digested> {
-    const lasting = this.#lasting.get(author) ?? new Map<number, Digested>()
+    const lasting = this.lasting.get(author) ?? new Map<number, Digested>()
     for (const passed of lasting.keys()) if (passed <= clock) lasting.delete(passed)
     const known = lasting.get(horizon)
     if (known !== undefined) return known
     const result = newDigested()
-    this.#lasting.set(author, lasting.set(horizon, result))
-    return this.#compute(author, result, horizon, () => lasting.get(horizon) === result)
+    this.lasting.set(author, lasting.set(horizon, result))
+    return this.compute(author, result, horizon, () => lasting.get(horizon) === result)
   }
 
   /** Fills in `result`, for as long as it is current. */
-  #compute(author: Author, result: Digested, horizon: number, isCurrent: () => boolean): Digested {
+  private compute(author: Author, result: Digested, horizon: number, isCurrent: () => boolean): Digested {
     const { cryptography, seals } = this
     const isCovered = (cell: Change): boolean => this.covers(cell) && outlasts(momentOf(cell.expire), horizon)
     const visit = (each: (cells: Change[]) => void, done: () => void): void =>
-      void this.slicer.run(this.#visit(author, isCurrent, (cells) => each(cells.filter(isCovered)), done))
+      void this.slicer.run(this.visit(author, isCurrent, (cells) => each(cells.filter(isCovered)), done))
     const hashSeals = (cells: Change[]): void => {
       for (const cell of cells) {
         if (seals.of(cell).unhashed.length > 0) seals.hash(seals.of(cell))
@@ -100,7 +100,7 @@ export class Digests {
   }
 
   /** Passes an author's cells to `each`, some at a time, and then calls `done`. Stops if they change. */
-  *#visit(author: Author, isCurrent: () => boolean, each: (cells: Change[]) => void, done: () => void): Work {
+  private *visit(author: Author, isCurrent: () => boolean, each: (cells: Change[]) => void, done: () => void): Work {
     for (let after = 0; isCurrent();) {
       const cells: Change[] = []
       // Changes with one seq stay together, because they are sorted by hash.

@@ -17,55 +17,55 @@ export type Standing = 'followed' | 'missing' | 'blocked'
 
 export class FollowCalls {
   /** What the option `follow` says. */
-  readonly #option: Follows
+  private readonly option: Follows
   /** The identities that the option blocks. Whoever else it lacks is only missing. */
-  readonly #blockedByOption = new Set<Identity>()
+  private readonly blockedByOption = new Set<Identity>()
   /** The calls that have an entry. */
-  readonly #kept = new Map<Identity, boolean>()
-  /** Those of `#kept` that were only read from a journal, or are in a log of servers. The next journal replaces them. */
-  readonly #restored = new Set<Identity>()
+  private readonly kept = new Map<Identity, boolean>()
+  /** Those of `kept` that were only read from a journal, or are in a log of servers. The next journal replaces them. */
+  private readonly restored = new Set<Identity>()
   /** The identities whose entries may be out of date. */
-  readonly #unstored = new Set<Identity>()
+  private readonly unstored = new Set<Identity>()
 
   /** `follows` has the option, and this object applies the journal's calls to it. */
   constructor(private readonly follows: Follows) {
-    this.#option = new Follows(follows.isAll)
-    for (const identity of follows.exceptions) this.#option.set(identity, !follows.isAll)
+    this.option = new Follows(follows.isAll)
+    for (const identity of follows.exceptions) this.option.set(identity, !follows.isAll)
   }
 
   get size(): number {
-    return this.#kept.size
+    return this.kept.size
   }
 
   /** The last call for each identity: whether it was a follow. */
   get all(): ReadonlyMap<Identity, boolean> {
-    return this.#kept
+    return this.kept
   }
 
   /** Whether a call or the option has blocked an identity, so that its cells may be dropped. */
   isBlocked(identity: Identity): boolean {
-    return !(this.#kept.get(identity) ?? !this.#blockedByOption.has(identity))
+    return !(this.kept.get(identity) ?? !this.blockedByOption.has(identity))
   }
 
   note(identity: Identity, isFollowed: boolean): void {
-    this.#kept.set(identity, isFollowed)
-    this.#restored.delete(identity)
-    this.#unstored.add(identity)
+    this.kept.set(identity, isFollowed)
+    this.restored.delete(identity)
+    this.unstored.add(identity)
   }
 
   /** Notes a call that another server has stored. */
   noteStored(identity: Identity, isFollowed: boolean): void {
-    this.#kept.set(identity, isFollowed)
-    this.#restored.add(identity)
+    this.kept.set(identity, isFollowed)
+    this.restored.add(identity)
   }
 
   /** Notes a change of the option itself, which replaces any call. */
   noteOption(identity: Identity, standing: Standing): void {
-    this.#option.set(identity, standing === 'followed')
-    if (standing === 'blocked') this.#blockedByOption.add(identity)
-    else this.#blockedByOption.delete(identity)
-    this.#restored.delete(identity)
-    if (this.#kept.delete(identity)) this.#unstored.add(identity)
+    this.option.set(identity, standing === 'followed')
+    if (standing === 'blocked') this.blockedByOption.add(identity)
+    else this.blockedByOption.delete(identity)
+    this.restored.delete(identity)
+    if (this.kept.delete(identity)) this.unstored.add(identity)
   }
 
   /**
@@ -75,13 +75,13 @@ export class FollowCalls {
    */
   restore(stored: ReadonlyMap<Identity, boolean>, followsMax: number, hasGraph = false): void {
     const { follows } = this
-    for (const identity of this.#restored) {
-      this.#kept.delete(identity)
-      follows.set(identity, this.#option.has(identity))
+    for (const identity of this.restored) {
+      this.kept.delete(identity)
+      follows.set(identity, this.option.has(identity))
     }
-    this.#restored.clear()
-    for (const [identity, isFollowed] of this.#kept) if (stored.get(identity) !== isFollowed) this.#unstored.add(identity)
-    const calls = [...stored].filter(([identity]) => !this.#unstored.has(identity) && !this.#kept.has(identity))
+    this.restored.clear()
+    for (const [identity, isFollowed] of this.kept) if (stored.get(identity) !== isFollowed) this.unstored.add(identity)
+    const calls = [...stored].filter(([identity]) => !this.unstored.has(identity) && !this.kept.has(identity))
     let { size } = follows.exceptions
     for (const [identity, isFollowed] of calls)
       if (follows.has(identity) !== isFollowed) size += isFollowed === follows.isAll ? -1 : 1
@@ -92,25 +92,25 @@ export class FollowCalls {
     for (const [identity, isFollowed] of calls) {
       follows.set(identity, isFollowed)
       // Tools open any journal with 'all', and a graph's option is empty, so only a list takes a call over.
-      if (isFollowed && !this.#option.isAll && !hasGraph && this.#option.has(identity)) this.#unstored.add(identity)
+      if (isFollowed && !this.option.isAll && !hasGraph && this.option.has(identity)) this.unstored.add(identity)
       else this.noteStored(identity, isFollowed)
     }
   }
 
   /** Schedules the entries that are out of date, and the owner's entry, which says whether there are any. */
   store(writer: JournalWriter | null): void {
-    if (this.#unstored.size > 0) writer?.keepOwner()
-    for (const identity of this.#unstored) {
-      writer?.note(`f${identity}`, () => this.#kept.get(identity)?.toString() ?? null)
+    if (this.unstored.size > 0) writer?.keepOwner()
+    for (const identity of this.unstored) {
+      writer?.note(`f${identity}`, () => this.kept.get(identity)?.toString() ?? null)
       if (writer?.journal.noteCall === undefined) continue
-      writer.journal.noteCall(identity, this.#kept.get(identity) ?? null)
+      writer.journal.noteCall(identity, this.kept.get(identity) ?? null)
       // Another server may make the opposite call, and the next load here must not undo that.
-      if (this.#kept.has(identity)) this.#restored.add(identity)
+      if (this.kept.has(identity)) this.restored.add(identity)
     }
-    this.#unstored.clear()
+    this.unstored.clear()
   }
 
   *entries(): Generator<[key: string, value: string], void, undefined> {
-    for (const [identity, isFollowed] of this.#kept) yield [`f${identity}`, String(isFollowed)]
+    for (const [identity, isFollowed] of this.kept) yield [`f${identity}`, String(isFollowed)]
   }
 }

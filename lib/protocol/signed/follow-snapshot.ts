@@ -7,7 +7,7 @@ import { keyDigits } from './identity.js'
 export class FollowSnapshot {
   /** The sorted keys, without separators. A `Set` of them would take more than twice the memory. */
   readonly text: string
-  #hash: string | null = null
+  private cachedHash: string | null = null
 
   /** `keys` are the exceptions of the list, with `keyDigits` each. They are sorted in place. */
   constructor(readonly isAll: boolean, keys: string[]) {
@@ -22,7 +22,7 @@ export class FollowSnapshot {
   }
 
   get hash(): string {
-    this.#hash ??= digestOfItems([this.isAll, ...this.keys()])
-    return this.#hash
+    this.cachedHash ??= digestOfItems([this.isAll, ...this.keys()])
+    return this.cachedHash
   }
 }

@@ -25,39 +25,39 @@ export class KeptFollows {
    * By host, the list of its latest open session, which goes on changing it. A phone often returns
    * while its old session is still half open.
    */
-  readonly #live = new Map<string, Follows<string>>()
+  private readonly live = new Map<string, Follows<string>>()
   /** By host, in the order in which their sessions ended. */
-  readonly #packed = new Map<string, FollowSnapshot>()
-  #bytes = 0
+  private readonly packed = new Map<string, FollowSnapshot>()
+  private bytes = 0
 
   constructor(private readonly replica: Replica) {}
 
   /** Returns the last known follows of a host; null if they were not kept. */
   of(host: string): FollowSnapshot | null {
-    const live = this.#live.get(host)
-    if (live === undefined) return this.#packed.get(host) ?? null
+    const live = this.live.get(host)
+    if (live === undefined) return this.packed.get(host) ?? null
     return this.canKeep(live.exceptions.size) ? live.snapshot : null
   }
 
   /** Call when a peer's first list is complete. Its session must call `pack` when it ends. */
   keep(host: string, follows: Follows<string>): void {
-    this.#drop(host)
-    this.#live.set(host, follows)
+    this.drop(host)
+    this.live.set(host, follows)
   }
 
   /** Keeps the list of an ended session, unless a later one has replaced it. The oldest lists make space. */
   pack(host: string, follows: Follows<string>): void {
-    if (this.#live.get(host) !== follows) return
+    if (this.live.get(host) !== follows) return
     const list = this.of(host)
-    this.#live.delete(host)
+    this.live.delete(host)
     const bytesMax = this.bytesMax()
     // Made-up keys could take two bytes for each digit.
     if (list === null || bytesOf(list) > bytesMax || /[^ -~]/.test(list.text)) return
-    this.#packed.set(host, list)
-    this.#bytes += bytesOf(list)
-    for (const oldest of this.#packed.keys()) {
-      if (this.#bytes <= bytesMax) break
-      this.#drop(oldest)
+    this.packed.set(host, list)
+    this.bytes += bytesOf(list)
+    for (const oldest of this.packed.keys()) {
+      if (this.bytes <= bytesMax) break
+      this.drop(oldest)
     }
   }
 
@@ -73,10 +73,10 @@ export class KeptFollows {
     return Math.min(keptBytesMax, keptShare * this.replica.limits.bytesMax)
   }
 
-  #drop(host: string): void {
-    const list = this.#packed.get(host)
-    if (list !== undefined) this.#bytes -= bytesOf(list)
-    this.#packed.delete(host)
+  private drop(host: string): void {
+    const list = this.packed.get(host)
+    if (list !== undefined) this.bytes -= bytesOf(list)
+    this.packed.delete(host)
   }
 }
 

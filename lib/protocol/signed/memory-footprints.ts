@@ -35,47 +35,47 @@ function markerBytesOf(kind: Kind, cell: Change): number {
 
 export class MemoryFootprints {
   /** The bytes by which all identities exceed their shares. */
-  #excess = 0
+  private excess = 0
   /** The rows of the cells that count in `removalBytes`, each with its `markerBytes`. */
-  readonly #removals = new Map<number, number>()
+  private readonly removals = new Map<number, number>()
 
   constructor(private readonly replica: Replica) {}
 
   /** The bytes that count toward `bytesMax`. */
   get counted(): number {
     const { quota, limits } = this.replica
-    return quota.bytes - Math.min(this.#excess, spareFor(limits.bytesMax))
+    return quota.bytes - Math.min(this.excess, spareFor(limits.bytesMax))
   }
 
   fitsReserve(bytes: number): boolean {
-    return this.#excess + bytes <= spareFor(this.replica.limits.bytesMax)
+    return this.excess + bytes <= spareFor(this.replica.limits.bytesMax)
   }
 
   /** Call after a cell was stored or dropped, and has grown by `more` bytes. */
   countCell(footprint: Footprint, cell: Change, more: number, isStored: boolean): void {
     const kind = this.replica.kind(cell.name.kind)
-    footprint.markerBytes -= this.#removals.get(cell.row) ?? 0
-    if (this.#removals.delete(cell.row)) footprint.removalBytes -= (isStored ? weightOf(kind, cell) : 0) - more
+    footprint.markerBytes -= this.removals.get(cell.row) ?? 0
+    if (this.removals.delete(cell.row)) footprint.removalBytes -= (isStored ? weightOf(kind, cell) : 0) - more
     if (isStored && isRemoval(kind, cell.body)) {
       const markerBytes = markerBytesOf(kind, cell)
-      this.#removals.set(cell.row, markerBytes)
+      this.removals.set(cell.row, markerBytes)
       footprint.markerBytes += markerBytes
       footprint.removalBytes += weightOf(kind, cell)
     }
     footprint.bytes += more
-    this.#grown(footprint, more)
+    this.grown(footprint, more)
   }
 
   countSeal(footprint: Footprint, more: number): void {
     this.replica.quota.add(more)
     footprint.sealBytes += more
-    this.#grown(footprint, more)
+    this.grown(footprint, more)
   }
 
-  #grown({ bytes, sealBytes }: Footprint, more: number): void {
+  private grown({ bytes, sealBytes }: Footprint, more: number): void {
     const over = bytes + sealBytes - this.replica.limits.authorBytesMax
     const change = Math.max(0, over) - Math.max(0, over - more)
-    this.#excess += change
+    this.excess += change
     if (change < 0) this.replica.quota.noteChance()
   }
 }

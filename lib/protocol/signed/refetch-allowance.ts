@@ -19,40 +19,40 @@ const copiesMax = 32
 
 export class RefetchAllowance {
   /** By the key of each identity (follow-exchange.ts), with the latest follow last. */
-  readonly #credits = new Map<string, Credit>()
+  private readonly credits = new Map<string, Credit>()
   /** What the peer's own follows have excused since `from`, which is at most `askMs` ago. */
-  #byPeer = { from: -Infinity, excused: 0 }
+  private byPeer = { from: -Infinity, excused: 0 }
 
   constructor(private readonly session: Session) {}
 
   /** Call for each key that a message of this host follows, apart from the first list. */
   expect(key: string): void {
-    const credit = this.#credits.get(key) ?? { copies: 0, left: 0 }
+    const credit = this.credits.get(key) ?? { copies: 0, left: 0 }
     credit.copies += 1
-    this.#credits.delete(key)
-    this.#credits.set(key, credit)
-    if (this.#credits.size <= this.session.replica.limits.followsMax) return
-    const [oldest = key] = this.#credits.keys()
-    this.#credits.delete(oldest)
+    this.credits.delete(key)
+    this.credits.set(key, credit)
+    if (this.credits.size <= this.session.replica.limits.followsMax) return
+    const [oldest = key] = this.credits.keys()
+    this.credits.delete(oldest)
   }
 
   /** Call when the peer has begun to follow an identity that this host holds. */
   expectStray(identity: Identity): void {
     const { repeats, replica: { clock, limits, log } } = this.session
-    if (clock() >= this.#byPeer.from + limits.askMs) this.#byPeer = { from: clock(), excused: 0 }
-    const left = copiesMax * (log.size + repeats.refused) - this.#byPeer.excused
-    const excused = Math.max(0, Math.min(this.#sizeOfCopy(identity), left))
-    this.#byPeer.excused += excused
+    if (clock() >= this.byPeer.from + limits.askMs) this.byPeer = { from: clock(), excused: 0 }
+    const left = copiesMax * (log.size + repeats.refused) - this.byPeer.excused
+    const excused = Math.max(0, Math.min(this.sizeOfCopy(identity), left))
+    this.byPeer.excused += excused
     repeats.allow(excused)
   }
 
   /** Allows `count` repeats of an author, as far as the follows of its key explain them. */
   excuse(key: string, authorId: string, count: number): void {
-    const credit = this.#credits.get(key)
+    const credit = this.credits.get(key)
     if (credit === undefined) return
     if (credit.left < count && credit.copies > 0) {
       credit.copies -= 1
-      credit.left += this.#sizeOfCopy(identityIn(authorId))
+      credit.left += this.sizeOfCopy(identityIn(authorId))
     }
     const excused = Math.min(count, credit.left)
     credit.left -= excused
@@ -60,7 +60,7 @@ export class RefetchAllowance {
   }
 
   /** A refused change that comes again counts as a repeat too. */
-  #sizeOfCopy(identity: Identity): number {
+  private sizeOfCopy(identity: Identity): number {
     const { repeats, replica: { signing } } = this.session
     const lives = signing?.shares.livesOf(identity) ?? []
     return lives.reduce((sum, { series }) => sum + series.size, repeats.refused)

@@ -31,7 +31,7 @@ export class SignedExport {
     const all = hasGraph === true ? [] : [...calls.all]
     return Promise.all(Array.from({ length: Math.ceil(all.length / headerCallsMax) }, (_, i) => {
       const some = all.slice(i * headerCallsMax, (i + 1) * headerCallsMax)
-      return new Promise((resolve) => cryptography.sign(this.#textOf(some), (signature) => resolve([some, signature])))
+      return new Promise((resolve) => cryptography.sign(this.textOf(some), (signature) => resolve([some, signature])))
     }))
   }
 
@@ -40,11 +40,11 @@ export class SignedExport {
     const { identity, calls, cryptography, hasGraph } = this.options
     const [some, signature] = Array.isArray(field) ? field as unknown[] : []
     if (hasGraph === true || !isSignature(signature)) return
-    if (!await new Promise((resolve) => cryptography.verify(identity, this.#textOf(some), signature, resolve))) return
+    if (!await new Promise((resolve) => cryptography.verify(identity, this.textOf(some), signature, resolve))) return
     for (const [other, isFollowed] of some as Call[]) if (!calls.all.has(other)) this.options.applyCall(other, isFollowed, false)
   }
 
-  #textOf(calls: unknown): string {
+  private textOf(calls: unknown): string {
     return JSON.stringify(['pull-gossip calls 1', this.replica.net, calls])
   }
 

@@ -9,19 +9,19 @@ import type { Session } from './session.js'
 const handled: ReadonlySet<Parsed['type']> = new Set<Parsed['type']>(['ping', 'packet', 'bye'])
 
 export class PacketDrain {
-  #isGivenUp = false
+  private isGivenUp = false
 
   constructor(private readonly session: Session) {}
 
   /** Whether the bye waits, because packets are not acknowledged yet. */
   get isUnderWay(): boolean {
     const { state, extension } = this.session
-    return state === 'closing' && !this.#isGivenUp && extension?.idle === false
+    return state === 'closing' && !this.isGivenUp && extension?.idle === false
   }
 
   /** A session that has failed waits for nothing. */
   giveUp(): void {
-    this.#isGivenUp = true
+    this.isGivenUp = true
   }
 
   handles({ type }: Parsed): boolean {

@@ -5,14 +5,14 @@ import type { Heartbeat } from './heartbeat.js'
 
 export class PeerClock {
   /** The lead when the peer last told its time. */
-  readonly #leadMs: number
+  private readonly toldLeadMs: number
   /** The peer's time of day minus the sessions' clock, at most. */
-  readonly #offsetMs: number
+  private readonly offsetMs: number
 
   /** The peer has sent `told` after the last ping that it has echoed. So a slow line is not taken for a wrong clock. */
   constructor(told: number, date: number, { beganAt, echoedTo, heardAt }: Heartbeat) {
-    this.#offsetMs = told - Math.max(echoedTo, beganAt)
-    this.#leadMs = date - heardAt - this.#offsetMs
+    this.offsetMs = told - Math.max(echoedTo, beganAt)
+    this.toldLeadMs = date - heardAt - this.offsetMs
   }
 
   /**
@@ -20,6 +20,6 @@ export class PeerClock {
    * peer tells its time again, because the sessions' clock may stand still while a machine sleeps.
    */
   leadMs(date: number, now: number): number {
-    return Math.min(this.#leadMs, date - now - this.#offsetMs)
+    return Math.min(this.toldLeadMs, date - now - this.offsetMs)
   }
 }

@@ -19,10 +19,10 @@ export class RepeatLimit {
   /** How many changes were sent again. */
   count = 0
   /** How many repeats are allowed because this host may have requested them. */
-  #allowed = 0
-  /** How often a resend was allowed since `#from`, which is at most `askMs` ago. */
-  #resends = 0
-  #from = -Infinity
+  private allowed = 0
+  /** How often a resend was allowed since `from`, which is at most `askMs` ago. */
+  private resends = 0
+  private from = -Infinity
   /** How many changes were refused, each counted once. */
   refused = 0
 
@@ -40,7 +40,7 @@ export class RepeatLimit {
 
   /** Allows repeats that have a known cause. */
   allow(count: number): void {
-    this.#allowed += count
+    this.allowed += count
   }
 
   /**
@@ -50,9 +50,9 @@ export class RepeatLimit {
   allowResend(): void {
     const { clock, limits: { askMs }, log } = this.replica
     const now = clock()
-    if (now >= this.#from + askMs) [this.#from, this.#resends] = [now, 0]
-    this.#resends += 1
-    if (this.#resends <= resendsMax) this.#allowed += log.size + this.refused
+    if (now >= this.from + askMs) [this.from, this.resends] = [now, 0]
+    this.resends += 1
+    if (this.resends <= resendsMax) this.allowed += log.size + this.refused
   }
 
   /**
@@ -61,7 +61,7 @@ export class RepeatLimit {
    * @throws GossipError `ERR_REPEAT`, which ends the session.
    */
   check(peer: string, changesIn: number): void {
-    if (this.count <= this.replica.limits.repeatsMax + 2 * (changesIn - this.count) + this.#allowed) return
+    if (this.count <= this.replica.limits.repeatsMax + 2 * (changesIn - this.count) + this.allowed) return
     throw repeatedChanges({ peer, repeats: this.count, changes: changesIn })
   }
 }

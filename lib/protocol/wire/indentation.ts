@@ -15,11 +15,11 @@ const marks = [quote, 44, 58, 91, 93, 123, 125]
 
 /** Serves one frame. */
 export class Unindenter {
-  #isInString = false
-  #isEscaped = false
+  private isInString = false
+  private isEscaped = false
   /** Whether the last kept byte is part of a number or a word, and whether white space followed. */
-  #isInWord = false
-  #hasGap = false
+  private isInWord = false
+  private hasGap = false
 
   /**
    * Returns the next piece without spaces and newlines between tokens. A newline at the end stays,
@@ -31,18 +31,18 @@ export class Unindenter {
     let length = 0
     for (let i = 0; i < piece.length; i += 1) {
       const byte = piece[i] as number
-      if (!this.#isInString && (byte === space || byte === newline)) {
-        this.#hasGap = true
+      if (!this.isInString && (byte === space || byte === newline)) {
+        this.hasGap = true
         if (byte === newline && i === piece.length - 1) kept[length++] = byte
         continue
       }
-      const isInWord = !this.#isInString && !marks.includes(byte)
-      if (isInWord && this.#isInWord && this.#hasGap) kept[length++] = space
-      this.#isInWord = isInWord
-      this.#hasGap = false
+      const isInWord = !this.isInString && !marks.includes(byte)
+      if (isInWord && this.isInWord && this.hasGap) kept[length++] = space
+      this.isInWord = isInWord
+      this.hasGap = false
       kept[length++] = byte
-      if (byte === quote && !this.#isEscaped) this.#isInString = !this.#isInString
-      this.#isEscaped = byte === backslash && !this.#isEscaped
+      if (byte === quote && !this.isEscaped) this.isInString = !this.isInString
+      this.isEscaped = byte === backslash && !this.isEscaped
     }
     return kept.subarray(0, length)
   }

@@ -162,9 +162,9 @@ export class Permit {
   readonly partial: boolean
   /** Whether the peer may use the names and channels that begin with `_server/`. */
   readonly isServer: boolean
-  readonly #write: NonNullable<Rights['write']>
+  private readonly write: NonNullable<Rights['write']>
   /** Whether any right depends on what the peer's changes contain. */
-  readonly #judgesContent: boolean
+  private readonly judgesContent: boolean
 
   constructor(
     /** The peer's host name. */
@@ -179,15 +179,15 @@ export class Permit {
   ) {
     this.partial = (rights.read ?? true) !== true
     this.isServer = rights.server ?? true
-    this.#write = rights.write ?? rights.read ?? true
+    this.write = rights.write ?? rights.read ?? true
     const { write, relay = true, sets, expire, delete: deletes } = rights
     const isRestricted = typeof write === 'function' || [sets, expire, deletes].some((one) => (one ?? !onLeftOut) !== true)
-    this.#judgesContent = isRestricted && this.#write !== false && !(relay === true && this.isServer)
+    this.judgesContent = isRestricted && this.write !== false && !(relay === true && this.isServer)
   }
 
   /** Whether the peer may read, write and relay without restriction. */
   get hasAll(): boolean {
-    return !this.partial && this.#write === true && (this.rights.relay ?? true) === true
+    return !this.partial && this.write === true && (this.rights.relay ?? true) === true
   }
 
   /** Whether the peer may read a change. */
@@ -209,7 +209,7 @@ export class Permit {
   /** Whether the peer may send this change. */
   canSendChange(replica: Replica, change: Incoming): boolean {
     const { author, kind: { kind }, text } = change
-    return this.#judgesContent ? this.#allowsContent(replica, change) : this.canWrite(author, kind, text, {})
+    return this.judgesContent ? this.allowsContent(replica, change) : this.canWrite(author, kind, text, {})
   }
 
   /** Returns what becomes of a change that the peer may not send; null if it may. */
@@ -231,8 +231,8 @@ export class Permit {
   /** Whether the peer may write a change of that author to that name. By default, any marker counts as a deletion. */
   canWrite({ host }: Pick<Author, 'host'>, kind: string, name: string, content = isMarkerKind(kind) ? deletion : {}): boolean {
     const write = { kind: unmarked(kind), name, author: host, ...content }
-    if (!this.#speaksFor(host) || !this.allows('write', write.kind, name, write)) return false
-    return write.action === 'delete' ? this.canDelete(write) : kind !== 'set' || this.#has('sets', write)
+    if (!this.speaksFor(host) || !this.allows('write', write.kind, name, write)) return false
+    return write.action === 'delete' ? this.canDelete(write) : kind !== 'set' || this.has('sets', write)
   }
 
   /** Whether the peer may read or write a name. The author of a write defaults to the peer. */
@@ -241,7 +241,7 @@ export class Permit {
       this.onServerName?.()
       return false
     }
-    const [{ read = true }, canWrite] = [this.rights, this.#write]
+    const [{ read = true }, canWrite] = [this.rights, this.write]
     if (access === 'read') return typeof read === 'function' ? read({ kind, name }) : read
     return typeof canWrite === 'function' ? canWrite({ kind, name, author: this.host, ...write }) : canWrite
   }
@@ -253,13 +253,13 @@ export class Permit {
     return typeof packets === 'function' ? packets(channel) : packets
   }
 
-  #allowsContent(replica: Replica, change: Incoming): boolean {
+  private allowsContent(replica: Replica, change: Incoming): boolean {
     const { author, kind: { kind }, text } = change
-    if (!this.#speaksFor(author.host)) return false
+    if (!this.speaksFor(author.host)) return false
     if (isIdle(replica, change) && this.allows('read', unmarked(kind), text)) return true
     const { isNew, ...expiry } = expiryOf(replica, change)
     if (restartsCounter(replica, change) && this.allows('read', unmarked(kind), text))
-      return this.#canExpire(replica, { kind: unmarked(kind), name: text, author: author.host, ...expiry })
+      return this.canExpire(replica, { kind: unmarked(kind), name: text, author: author.host, ...expiry })
     const contents = needsDeleteRight(replica, change, this) ? [deletion] : contentsOf(replica, change)
     if (contents.length === 0 && !isNew) return true
     return (contents.length === 0 ? [{}] : contents).every((bare) => {
@@ -268,28 +268,28 @@ export class Permit {
       const isAllowed = this.canWrite(author, kind, text, content) ||
         (bare !== deletion && isEmpty(bare) && this.rights.delete !== undefined && this.canWrite(author, kind, text, deletion))
       return isAllowed &&
-        (!isNew || this.#canExpire(replica, { kind: unmarked(kind), name: text, author: author.host, ...bare, ...expiry }))
+        (!isNew || this.canExpire(replica, { kind: unmarked(kind), name: text, author: author.host, ...bare, ...expiry }))
     })
   }
 
-  #canExpire(replica: Replica, write: Write): boolean {
+  private canExpire(replica: Replica, write: Write): boolean {
     const { kind, name, expire } = write
-    return this.#has('expire', write) && (expire === 'never' || !endsLasting(replica, kind, name) || this.canDelete(write))
+    return this.has('expire', write) && (expire === 'never' || !endsLasting(replica, kind, name) || this.canDelete(write))
   }
 
   private canDelete(write: Write): boolean {
-    return this.#has('delete', write)
+    return this.has('delete', write)
   }
 
   /** Whether a peer with a store has a further right for a write. */
-  #has(right: FurtherRight, write: Write): boolean {
-    const given = this.#judgesContent ? this.rights[right] : true
+  private has(right: FurtherRight, write: Write): boolean {
+    const given = this.judgesContent ? this.rights[right] : true
     if (given === undefined) this.onLeftOut?.(right)
     return typeof given === 'function' ? given(write) : given ?? this.onLeftOut === undefined
   }
 
   /** Whether the peer may send the changes of that host. */
-  #speaksFor(host: string): boolean {
+  private speaksFor(host: string): boolean {
     const { relay = true } = this.rights
     if (host === this.host) return true
     if (typeof relay === 'boolean') return relay

@@ -44,9 +44,9 @@ export class Handshake {
   /** Whether this host has sent its proof. Only the hello is sent before it. */
   proved = false
   /** The peer's codes; null until it has sent them. */
-  #proofs: readonly string[] | null = null
+  private proofs: readonly string[] | null = null
   /** Whether this host has got other keys since it has sent its last codes. */
-  #hasNewKeys = false
+  private hasNewKeys = false
 
   constructor(private lock: Lock) {}
 
@@ -70,7 +70,7 @@ export class Handshake {
   accepts(proofs: readonly string[]): boolean {
     const { ours, theirs } = this
     if (ours === null || theirs === null) return false
-    this.#proofs = proofs
+    this.proofs = proofs
     const codes = this.codes(theirs, ours)
     const matches = codes.flatMap((code) => proofs.map((proof) => isSameCode(proof, code)))
     return matches.includes(true)
@@ -79,15 +79,15 @@ export class Handshake {
   /** Takes the keys of `next`, if the host still has any. Returns false if the peer has proved only others. */
   rekey(next: Handshake | null): boolean {
     this.lock = next?.lock ?? this.lock
-    this.#hasNewKeys = this.proved
-    return this.#proofs === null || this.accepts(this.#proofs)
+    this.hasNewKeys = this.proved
+    return this.proofs === null || this.accepts(this.proofs)
   }
 
   /** Returns the proof of new keys once, so that the peer keeps the session when it withdraws the old key. */
   proveAgain(): Rekey | null {
     const { ours, theirs } = this
-    if (!this.#hasNewKeys || ours === null || theirs === null) return null
-    this.#hasNewKeys = false
+    if (!this.hasNewKeys || ours === null || theirs === null) return null
+    this.hasNewKeys = false
     return { rekey: this.codes(ours, theirs) }
   }
 

@@ -76,7 +76,7 @@ export const skipsMax = 4 * sliceSteps
 export class Backlog {
   /** Whether `fill` and `skip` do nothing until the next turn, which wakes the session. */
   isResting = false
-  #skipsLeft = skipsMax
+  private skipsLeft = skipsMax
   /** The log position, in order of arrival, up to which changes were sent or skipped. */
   cursor = 0
   /** Whether the last `fill` skipped a change. */
@@ -86,31 +86,31 @@ export class Backlog {
    * After a release the cursor passes the log up to `to` a second time. Only the changes of
    * `authors` were held back there; the others were sent.
    */
-  #released: { to: number; authors: ReadonlySet<Author> } = { to: 0, authors: emptySet }
+  private released: { to: number; authors: ReadonlySet<Author> } = { to: 0, authors: emptySet }
   private pass: FullPass | null = null
   /**
    * The last full pass, which is kept until the cursor reaches the end of the log. The cursor skips
    * the changes that this pass has sent, because their copies would cause the next pass.
    */
-  #lastPass: FullPass | null = null
+  private lastPass: FullPass | null = null
   /**
-   * The authors of the catch-up (`#catchUp`), and those that the peer has requested since it began
+   * The authors of the catch-up (`catchUp`), and those that the peer has requested since it began
    * (`asked`). They are separate, because a request may cover less than the catch-up still owes.
    */
-  #catchUp = new LazyMap<Author, AuthorCatchUp>()
+  private catchUp = new LazyMap<Author, AuthorCatchUp>()
   private asked = new LazyMap<Author, AuthorCatchUp>()
-  /** The leads that precede `#catchUp`, and the one in progress; null if none is left. */
-  #leads: Iterator<Lead, null> | null = null
-  #lead: Lead | null = null
-  /** Null unless other hosts send `#catchUp` too. */
-  #order: SharedOrder | null = null
-  /** The authors of `#catchUp` in which other hosts have advanced, and may have left changes out. */
-  readonly #advanced = new LazySet<Author>()
+  /** The leads that precede `catchUp`, and the one in progress; null if none is left. */
+  private leads: Iterator<Lead, null> | null = null
+  private lead: Lead | null = null
+  /** Null unless other hosts send `catchUp` too. */
+  private order: SharedOrder | null = null
+  /** The authors of `catchUp` in which other hosts have advanced, and may have left changes out. */
+  private readonly advanced = new LazySet<Author>()
   /** The log position up to which new changes have overtaken a catch-up. */
-  #overtakenTo = 0
+  private overtakenTo = 0
   /** Whether the last `fill` was spent on overtaking. */
-  #hasOvertaken = false
-  readonly #resends = new Resends(this.session, this.session.replica.log)
+  private hasOvertaken = false
+  private readonly resends = new Resends(this.session, this.session.replica.log)
 
   private readonly log = this.session.replica.log
 
@@ -122,34 +122,34 @@ export class Backlog {
    */
   startFrom(vector: ReadonlyMap<Author, SeqSet>): void {
     this.cursor = this.log.end
-    this.#setPass(null)
-    this.#lastPass = null
-    this.#catchUp.clear()
+    this.setPass(null)
+    this.lastPass = null
+    this.catchUp.clear()
     const { peer, replica: { cautions, own } } = this.session
     const authors = (peer ?? this.log).everyAuthor()
     for (const author of cautions.catchUpOrder?.(authors, own) ?? authors) {
-      if (peer?.wants(author) !== false) this.#serve(this.#catchUp, author, vector.get(author)?.have ?? 0, null)
+      if (peer?.wants(author) !== false) this.serve(this.catchUp, author, vector.get(author)?.have ?? 0, null)
     }
-    this.#beginCatchUp()
+    this.beginCatchUp()
   }
 
-  #beginCatchUp(): void {
-    this.#leads = this.#catchUp.size > 0 ? this.#cutLeads() : null
-    this.#lead = this.#order = null
+  private beginCatchUp(): void {
+    this.leads = this.catchUp.size > 0 ? this.cutLeads() : null
+    this.lead = this.order = null
   }
 
   /** Notes changes that the peer has got from other hosts, and leaves their writers to those hosts for now. */
   noteGotElsewhere(entries: readonly VectorEntry[] | undefined): void {
     const { peer, replica: { cautions, own } } = this.session
     if (entries === undefined || peer === null) return
-    if (this.#catchUp.size > 0 && cautions.catchUpOrder === null) this.#order ??= new SharedOrder(this.#catchUp.keys(), own.id)
+    if (this.catchUp.size > 0 && cautions.catchUpOrder === null) this.order ??= new SharedOrder(this.catchUp.keys(), own.id)
     for (const entry of entries) {
       const author = peer.asked(entry)?.author
       // A peer that lists changes which this host never wrote may have got forged ones under the real seqs.
       if (author === undefined || peer.ahead?.has(author) === true) continue
-      this.#order?.postpone(author)
-      if (this.#catchUp.has(author) && !this.isNewestFirst) this.#advanced.add(author)
-      for (const lack of [this.#catchUp.get(author), this.asked.get(author)]) {
+      this.order?.postpone(author)
+      if (this.catchUp.has(author) && !this.isNewestFirst) this.advanced.add(author)
+      for (const lack of [this.catchUp.get(author), this.asked.get(author)]) {
         if (lack === undefined) continue
         lack.got ??= new SeqSet()
         for (const [from, to] of entry.dots) lack.got.addRange(from, to, Math.min(author.series.size, gotRangesMax))
@@ -162,27 +162,27 @@ export class Backlog {
     const waiting = this.asked.get(author)
     const known = waiting === undefined ? held : new SeqSet()
     if (waiting !== undefined) known.raise(Math.min(waiting.have, held.have))
-    this.#serve(this.asked, author, known.have, known)
+    this.serve(this.asked, author, known.have, known)
   }
 
   /** Resends a change regardless of the peer's vector, unless the peer sends a newer one first. */
   resend(change: Change): void {
-    this.#resends.addCell(change)
+    this.resends.addCell(change)
   }
 
   /** Like `resend`, for all cells of a name. */
   resendName(name: Name): void {
-    this.#resends.addName(name)
+    this.resends.addName(name)
   }
 
   /** Like `resendName`, if the peer has been away and may have dropped the name. */
   resendIfDropped(name: Name): void {
-    this.#resends.addIfDropped(name)
+    this.resends.addIfDropped(name)
   }
 
   /** Like `resendName`, for all names that pass a test. It replaces a call that still waits. */
   resendNames(isMeant: (name: Name) => boolean): void {
-    this.#resends.search(isMeant)
+    this.resends.search(isMeant)
   }
 
   /** Whether the peer has asked for the newest changes first, and so does not rely on their order. */
@@ -202,7 +202,7 @@ export class Backlog {
 
   /** The log position up to which everything was sent or is held back; 0 during a catch-up. */
   get servedTo(): number {
-    return this.#catchUp.size === 0 ? this.cursor : 0
+    return this.catchUp.size === 0 ? this.cursor : 0
   }
 
   /** When the held-back changes must be released; `Infinity` if none wait. Only a live backlog can claim. */
@@ -213,7 +213,7 @@ export class Backlog {
 
   /** Whether no catch-up, request or resend is left. */
   get caughtUp(): boolean {
-    return this.#catchUp.size + this.asked.size === 0 && this.#resends.isEmpty
+    return this.catchUp.size + this.asked.size === 0 && this.resends.isEmpty
   }
 
   /**
@@ -228,11 +228,11 @@ export class Backlog {
   }
 
   private startPass(end: number, starts: number): void {
-    this.#setPass(new FullPass(this.session.replica, this.cursor, end, starts))
+    this.setPass(new FullPass(this.session.replica, this.cursor, end, starts))
   }
 
-  #setPass(pass: FullPass | null): void {
-    this.#lastPass = this.pass ?? this.#lastPass
+  private setPass(pass: FullPass | null): void {
+    this.lastPass = this.pass ?? this.lastPass
     this.pass = pass
     this.session.replica.sessions.setPass(this.session, pass)
   }
@@ -240,11 +240,11 @@ export class Backlog {
   /** Puts the next changes into `batch`; returns whether that ended a full pass. */
   fill(batch: Batch): boolean {
     // New changes get every second frame at most, so that they cannot starve the catch-up.
-    this.#hasOvertaken = !this.caughtUp && this.isNewestFirst && !this.#hasOvertaken && this.overtake(batch)
-    if (this.#hasOvertaken) return false
-    if (!this.caughtUp && !(this.#serveCatchUp(batch) && this.#serveResends(batch))) return false
-    if (this.pass !== null) return this.#walk(batch, this.pass)
-    this.#serveLive(batch)
+    this.hasOvertaken = !this.caughtUp && this.isNewestFirst && !this.hasOvertaken && this.overtake(batch)
+    if (this.hasOvertaken) return false
+    if (!this.caughtUp && !(this.serveCatchUp(batch) && this.serveResends(batch))) return false
+    if (this.pass !== null) return this.walk(batch, this.pass)
+    this.serveLive(batch)
     return false
   }
 
@@ -273,7 +273,7 @@ export class Backlog {
   private rewind(): void {
     const { heldBack } = this
     const { from } = heldBack
-    this.#released = { to: this.cursor, authors: heldBack.clear() }
+    this.released = { to: this.cursor, authors: heldBack.clear() }
     this.cursor = from
     if (this.pass === null) this.ackSender.abandonPass()
     else this.startPass(this.pass.end, this.pass.starts + 1)
@@ -293,7 +293,7 @@ export class Backlog {
 
   /** Advances the cursor past changes that need not be sent. */
   skip(): void {
-    if (this.live && !this.isResting) this.#serveLive(null)
+    if (this.live && !this.isResting) this.serveLive(null)
   }
 
   /** Whether a change is to be sent to the peer. If only its expiry prevents that, `WithheldChanges` notes the peer. */
@@ -309,8 +309,8 @@ export class Backlog {
   isQueued(change: Change): boolean {
     const { author, seq, arrival } = change
     const isAbove = (lack?: AuthorCatchUp): boolean => lack !== undefined && seq > Math.max(lack.have, lack.after)
-    if (arrival > this.cursor || isAbove(this.#catchUp.get(author)) || isAbove(this.asked.get(author))) return true
-    return this.#resends.has(change)
+    if (arrival > this.cursor || isAbove(this.catchUp.get(author)) || isAbove(this.asked.get(author))) return true
+    return this.resends.has(change)
   }
 
   /**
@@ -335,7 +335,7 @@ export class Backlog {
     const { expiry } = change.name
     const setter = expiry === null || expiry.expire === change.expire ? null : expiry.lastSetBy
     if (setter !== null && !isSame(setter, change) && this.lacks(setter)) batch.add(setter)
-    if (expiry !== null) this.#resends.addIfDropped(change.name)
+    if (expiry !== null) this.resends.addIfDropped(change.name)
   }
 
   /** A closing host holds nothing back, because the peer could not ask for it later. */
@@ -353,17 +353,17 @@ export class Backlog {
   }
 
   /** Whether a change was sent by a full pass, or by the cursor before a release has set that back. */
-  #wasSent(change: Change): boolean {
-    const { to, authors } = this.#released
+  private wasSent(change: Change): boolean {
+    const { to, authors } = this.released
     if (this.cursor < to && change.arrival <= to && !authors.has(change.author)) return true
-    return this.#lastPass !== null && this.#lastPass.hasServed(change)
+    return this.lastPass !== null && this.lastPass.hasServed(change)
   }
 
   /** Counts a change or name that need not be sent. Returns false if the backlog must rest. */
-  #countSkip(): boolean {
-    this.#skipsLeft -= 1
-    if (this.#skipsLeft > 0) return true
-    this.#skipsLeft = skipsMax
+  private countSkip(): boolean {
+    this.skipsLeft -= 1
+    if (this.skipsLeft > 0) return true
+    this.skipsLeft = skipsMax
     this.isResting = true
     this.session.replica.slicer.spend(sliceSteps, () => {
       this.isResting = false
@@ -373,14 +373,14 @@ export class Backlog {
   }
 
   /** Adds new arrivals to `batch`. Without one, stops at the first change that the peer lacks. */
-  #serveLive(batch: Batch | null): void {
+  private serveLive(batch: Batch | null): void {
     this.hasSkipped = false
     const ended = this.log.arrivals.after(this.cursor, (change) => {
       if (batch?.full === true) return false
-      if (this.#wasSent(change) || !this.lacks(change) || this.hold(change)) {
+      if (this.wasSent(change) || !this.lacks(change) || this.hold(change)) {
         this.hasSkipped = true
         this.cursor = change.arrival
-        return this.#countSkip()
+        return this.countSkip()
       }
       if (batch === null) return false
       this.put(change, batch)
@@ -389,7 +389,7 @@ export class Backlog {
     })
     if (!ended) return
     this.cursor = this.log.end
-    this.#lastPass = null
+    this.lastPass = null
     this.heldBack.drained()
   }
 
@@ -400,10 +400,10 @@ export class Backlog {
    * The cursor stays, so no claim depends on a copy. It later skips what the peer has acknowledged.
    */
   private overtake(batch: Batch): boolean {
-    this.log.arrivals.after(Math.max(this.cursor, this.#overtakenTo), (change) => {
+    this.log.arrivals.after(Math.max(this.cursor, this.overtakenTo), (change) => {
       if (batch.full) return false
-      this.#overtakenTo = change.arrival
-      if (!this.canOvertake(change) || !this.lacks(change)) return this.#countSkip()
+      this.overtakenTo = change.arrival
+      if (!this.canOvertake(change) || !this.lacks(change)) return this.countSkip()
       this.put(change, batch)
       return true
     })
@@ -414,7 +414,7 @@ export class Backlog {
     return canLead(change) && !isPeersOwn(change.author, this.session.peer) && !this.heldBack.authors.has(change.author)
   }
 
-  #serve(lacks: LazyMap<Author, AuthorCatchUp>, author: Author, have: Seq, asked: SeqSet | null): void {
+  private serve(lacks: LazyMap<Author, AuthorCatchUp>, author: Author, have: Seq, asked: SeqSet | null): void {
     if (author.highest <= have) return
     lacks.set(author, { have, until: this.log.end, asked, after: 0, arrival: 0, ledAbove: Infinity, isLead: false, got: null })
   }
@@ -423,10 +423,10 @@ export class Backlog {
     return this.isNewestFirst ? roundsOf(this.log, this.session.replica.limits.batchBytes) : []
   }
 
-  /** Cuts the leads off the top of `#catchUp`. Each is cut when it is due, because there may be 100,000 authors. */
-  *#cutLeads(): Generator<Lead, null, undefined> {
+  /** Cuts the leads off the top of `catchUp`. Each is cut when it is due, because there may be 100,000 authors. */
+  private *cutLeads(): Generator<Lead, null, undefined> {
     for (const round of this.rounds()) {
-      for (const [author, rest] of this.#catchUp) {
+      for (const [author, rest] of this.catchUp) {
         if (isPeersOwn(author, this.session.peer) || rest.ledAbove === rest.have) continue
         const have = Math.max(rest.have, round(author, rest.have))
         if (have >= Math.min(rest.ledAbove, author.highest)) continue
@@ -439,11 +439,11 @@ export class Backlog {
   }
 
   /** Returns whether all leads were sent. */
-  #serveLeads(batch: Batch): boolean {
-    while (this.#leads !== null) {
-      if (this.#lead !== null && !this.serveAuthor(this.#lead.author, this.#lead.lack, batch)) return false
-      this.#lead = this.#leads.next().value
-      if (this.#lead === null) this.#leads = null
+  private serveLeads(batch: Batch): boolean {
+    while (this.leads !== null) {
+      if (this.lead !== null && !this.serveAuthor(this.lead.author, this.lead.lack, batch)) return false
+      this.lead = this.leads.next().value
+      if (this.lead === null) this.leads = null
     }
     return true
   }
@@ -453,27 +453,27 @@ export class Backlog {
    * Those must not wait for the end: a host that has dropped them too early would claim them first.
    */
   private serveLeftOut(batch: Batch): boolean {
-    for (const author of this.#advanced) {
-      const lack = this.#catchUp.get(author)
+    for (const author of this.advanced) {
+      const lack = this.catchUp.get(author)
       if (lack?.got != null) this.serveAuthor(author, lack, batch, lack.got.top)
       if (batch.full || this.isResting) return false
-      this.#advanced.delete(author)
+      this.advanced.delete(author)
     }
     return true
   }
 
   /** Returns whether the catch-up is over. Changes that arrived after its start are sent live. */
-  #serveCatchUp(batch: Batch): boolean {
-    while (this.#catchUp.size > 0 || this.asked.size > 0) {
-      this.#order?.sort(this.#catchUp)
-      if (!this.#serveLeads(batch) || !this.serveLeftOut(batch)) return false
-      for (const [author, lack] of this.#catchUp) {
+  private serveCatchUp(batch: Batch): boolean {
+    while (this.catchUp.size > 0 || this.asked.size > 0) {
+      this.order?.sort(this.catchUp)
+      if (!this.serveLeads(batch) || !this.serveLeftOut(batch)) return false
+      for (const [author, lack] of this.catchUp) {
         if (!this.serveAuthor(author, lack, batch)) return false
-        this.#catchUp.delete(author)
+        this.catchUp.delete(author)
       }
-      ;[this.#catchUp, this.asked] = [this.asked, this.#catchUp]
+      ;[this.catchUp, this.asked] = [this.asked, this.catchUp]
       // Requests have leads too, because a follow graph gets most of its first sync on request.
-      this.#beginCatchUp()
+      this.beginCatchUp()
     }
     return true
   }
@@ -481,17 +481,17 @@ export class Backlog {
   private serveAuthor(author: Author, lack: AuthorCatchUp, batch: Batch, upto = Infinity): boolean {
     const { have, until, asked } = lack
     // A lead is a copy, and misses what the peer has reported since.
-    const { got } = this.#catchUp.get(author) ?? lack
+    const { got } = this.catchUp.get(author) ?? lack
     return author.series.after(Math.max(lack.after - 1, have), (change) => {
       if (change.seq === lack.after && change.arrival <= lack.arrival) return true
       if (batch.full || change.seq > upto) return false
       lack.after = change.seq
       lack.arrival = change.arrival
-      if (!this.isInTurn(change, lack) || got?.covers(change.seq) === true) return this.#countSkip()
+      if (!this.isInTurn(change, lack) || got?.covers(change.seq) === true) return this.countSkip()
       const lacking = asked === null
         ? this.lacks(change)
         : !asked.covers(change.seq) && this.canResend(change)
-      if (!lacking || change.arrival > until) return this.#countSkip()
+      if (!lacking || change.arrival > until) return this.countSkip()
       this.put(change, batch)
       return true
     })
@@ -502,34 +502,34 @@ export class Backlog {
     return isLead ? change.seq <= ledAbove && canLead(change) : change.seq <= ledAbove || !canLead(change)
   }
 
-  #serveResends(batch: Batch): boolean {
+  private serveResends(batch: Batch): boolean {
     while (!batch.full) {
-      const change = this.#resends.next()
+      const change = this.resends.next()
       if (change === undefined) return true
       if (change !== null && this.canResend(change)) this.put(change, batch)
-      else if (!this.#countSkip()) break
+      else if (!this.countSkip()) break
     }
     return false
   }
 
   /** Continues the full pass, and returns whether it is over. */
-  #walk(batch: Batch, pass: FullPass): boolean {
+  private walk(batch: Batch, pass: FullPass): boolean {
     while (!batch.full) {
       const change = pass.next()
       if (change === undefined) {
         if (!pass.canClaim) this.ackSender.abandonPass()
         this.cursor = pass.end
-        this.#setPass(null)
+        this.setPass(null)
         return true
       }
-      const isLacking = change !== null && !this.#wasSent(change) && this.lacks(change)
+      const isLacking = change !== null && !this.wasSent(change) && this.lacks(change)
       if (isLacking && (pass.mustSend || !this.hold(change))) {
         this.put(change, batch)
         pass.sent(change)
         continue
       }
       if (isLacking) pass.holdBack(change)
-      if (!this.#countSkip()) break
+      if (!this.countSkip()) break
     }
     return false
   }

@@ -47,11 +47,11 @@ export class Batch {
   /** The estimated size of the frame. */
   bytes = 0
   /** Whether the last change's seal may list further changes. */
-  #isInSeal = false
+  private isInSeal = false
   readonly groups: Group[] = []
   /** The group of the change that was added last. */
   last: Group | null = null
-  #frameWithRequest: Message[] | null = null
+  private cachedWithRequest: Message[] | null = null
 
   constructor(
     private readonly host: {
@@ -66,13 +66,13 @@ export class Batch {
 
   /** The frame with a plain ack request at its end. Sessions share it too, so it is encoded once. */
   get frameWithRequest(): Message[] {
-    return this.#frameWithRequest ??= [...this.frame, { w: {} }]
+    return this.cachedWithRequest ??= [...this.frame, { w: {} }]
   }
 
   /** Whether the frame is large enough to be sent. */
   get full(): boolean {
     const { batchBytes, batchMessages } = this.host.limits
-    const goal = this.#isInSeal ? sealFactor * this.goalBytes : this.goalBytes
+    const goal = this.isInSeal ? sealFactor * this.goalBytes : this.goalBytes
     return this.bytes >= batchBytes || this.bytes >= goal || this.groups.length >= batchMessages
   }
 
@@ -82,16 +82,16 @@ export class Batch {
     const seal = this.host.signing?.seals.of(change)
     const group = last !== null && takes(last, author, kind, seq, seal)
       ? last
-      : this.last = this.#groupOf(author, kind, seq, seal)
+      : this.last = this.groupOf(author, kind, seq, seal)
     group.changes.push(change)
     if (seq <= group.top) group.rises = false
     group.top = seq
     this.size += 1
-    if (seal !== undefined) this.#isInSeal = this.host.signing?.seals.placeOf(change) !== hashesMax - 1
+    if (seal !== undefined) this.isInSeal = this.host.signing?.seals.placeOf(change) !== hashesMax - 1
     this.bytes += bytesOf(change, group.kind)
   }
 
-  #groupOf(author: Author, kind: string, seq: Seq, seal: Seal | undefined): Group {
+  private groupOf(author: Author, kind: string, seq: Seq, seal: Seal | undefined): Group {
     const known = this.groups.find((group) => takes(group, author, kind, seq, seal))
     if (known !== undefined) return known
     const group = { author, kind: this.host.kind(kind), changes: [], top: 0, rises: true, seal }

@@ -14,32 +14,32 @@ import { hashFrom, scrambled } from '../../log/hash-lanes.js'
  * because acknowledgements lag behind both.
  */
 export class SharedOrder {
-  readonly #livesByHost = new Map<string, Author[]>()
+  private readonly livesByHost = new Map<string, Author[]>()
   /** The writers that move before the next frame. One received frame may list 4,000 lives 4,000 times. */
-  readonly #moving: Set<Author[]>
+  private readonly moving: Set<Author[]>
 
   /** Each `seed` gives another order. */
   constructor(authors: Iterable<Author>, seed: string) {
     for (const author of authors) {
-      const lives = this.#livesByHost.get(author.host)
-      if (lives === undefined) this.#livesByHost.set(author.host, [author])
+      const lives = this.livesByHost.get(author.host)
+      if (lives === undefined) this.livesByHost.set(author.host, [author])
       else lives.push(author)
     }
     const salt = hashFrom(0, seed)
-    const ranked = Array.from(this.#livesByHost.values(), (lives, i) => ({ lives, rank: scrambled(salt + i) }))
-    this.#moving = new Set(ranked.sort((a, b) => a.rank - b.rank).map(({ lives }) => lives))
+    const ranked = Array.from(this.livesByHost.values(), (lives, i) => ({ lives, rank: scrambled(salt + i) }))
+    this.moving = new Set(ranked.sort((a, b) => a.rank - b.rank).map(({ lives }) => lives))
   }
 
   postpone({ host }: Author): void {
-    const lives = this.#livesByHost.get(host)
+    const lives = this.livesByHost.get(host)
     if (lives === undefined) return
-    this.#moving.delete(lives)
-    this.#moving.add(lives)
+    this.moving.delete(lives)
+    this.moving.add(lives)
   }
 
   /** Brings the authors that are left of the catch-up into this order. */
   sort<Lack>(catchUp: LazyMap<Author, Lack>): void {
-    for (const lives of this.#moving) {
+    for (const lives of this.moving) {
       for (const author of lives) {
         const lack = catchUp.get(author)
         if (lack === undefined) continue
@@ -47,6 +47,6 @@ export class SharedOrder {
         catchUp.set(author, lack)
       }
     }
-    this.#moving.clear()
+    this.moving.clear()
   }
 }

@@ -41,27 +41,27 @@ export class FullPass {
   /** Whether the peer has all that the claim covers, once `next` has returned undefined. */
   canClaim = true
   /** The cells in this row and in later ones were added since the pass started. */
-  readonly #addedFrom = this.replica.log.names.cells.end
+  private readonly addedFrom = this.replica.log.names.cells.end
   /** The pass visits the rows before this one. */
-  rows = this.#addedFrom
+  rows = this.addedFrom
   /** The row that is visited next. */
-  #row = 0
-  readonly #cells: Iterator<Change> = this.replica.log.cells()
+  private row = 0
+  private readonly cells: Iterator<Change> = this.replica.log.cells()
   /** At most one for each frame, so a slow peer costs no memory for each cell. */
-  readonly #visits: Visit[] = []
+  private readonly visits: Visit[] = []
   /** The authors whose changes this pass has held back. `hasServed` cannot vouch for those. */
-  readonly #heldBack = new LazySet<Author>()
+  private readonly heldBack = new LazySet<Author>()
   /** A thousand slow peers may each be owed the rows of one large deletion. */
-  readonly #owed = new RowSet()
-  /** Goes through `#owed`, including the rows that are added later. */
-  #payments: Iterator<number> | null = null
+  private readonly owed = new RowSet()
+  /** Goes through `owed`, including the rows that are added later. */
+  private payments: Iterator<number> | null = null
   /** For each row that was owed, the arrival of the change that was sent. */
-  readonly #paid = new LazyMap<number, number>()
-  #paymentCount = 0
+  private readonly paid = new LazyMap<number, number>()
+  private paymentCount = 0
   /** The ids of the sets that were cleared. Only a set's first clear makes its elements owed. */
-  readonly #cleared = new LazySet<number>()
-  /** The values that `#oweValue` has searched while the log ended at `end`. */
-  #searched: { end: number; values: Set<string> } | null = null
+  private readonly cleared = new LazySet<number>()
+  /** The values that `oweValue` has searched while the log ended at `end`. */
+  private searched: { end: number; values: Set<string> } | null = null
 
   /**
    * @param from the log position up to which everything was sent before the pass
@@ -71,62 +71,62 @@ export class FullPass {
 
   /** Whether the change from `next` must not be held back: it is owed, or the pass has restarted too often. */
   get mustSend(): boolean {
-    return this.starts >= startsMax || this.#row === Infinity
+    return this.starts >= startsMax || this.row === Infinity
   }
 
   /** Returns the next change that the peer needs for the claim; null for a skipped row, and undefined at the end. */
   next(): Change | null | undefined {
     const { log } = this.replica
-    const next = this.#row < this.rows ? this.#cells.next() : null
-    if (next === null || next.done === true || next.value.row >= this.rows) return this.#pay()
-    if (this.#visits.at(-1)?.end !== log.end) this.#visits.push({ row: this.#row, end: log.end })
-    this.#row = next.value.row + 1
+    const next = this.row < this.rows ? this.cells.next() : null
+    if (next === null || next.done === true || next.value.row >= this.rows) return this.pay()
+    if (this.visits.at(-1)?.end !== log.end) this.visits.push({ row: this.row, end: log.end })
+    this.row = next.value.row + 1
     return next.value.arrival > this.from ? next.value : null
   }
 
   /** Call if the change from `next` is held back. */
   holdBack({ author }: Change): void {
-    this.#heldBack.add(author)
+    this.heldBack.add(author)
   }
 
   /** Call if the change from `next` is sent. */
   sent(change: Change): void {
     if (change.arrival <= this.end || this.isChasing) return
     const { name, author } = change
-    if (this.#row <= this.#addedFrom) {
+    if (this.row <= this.addedFrom) {
       const { end } = this.replica.log.names.cells
       // A pub cannot see which name a group's marker belongs to. So it sends all that was added before.
       this.rows = this.replica.knowsKind(name.kind) ? Math.min(this.rows + 1, end) : end
     }
-    if (this.isRemoval(change)) this.#oweValue(change)
+    if (this.isRemoval(change)) this.oweValue(change)
     // A counter would show its deleted counts without the markers that quote them.
-    else if (name.markers !== undefined) this.#oweAll(name.markers.cells(author.id), owedMax / 2)
+    else if (name.markers !== undefined) this.oweAll(name.markers.cells(author.id), owedMax / 2)
   }
 
   /** Whether the pass has sent a change, or has found that the peer does not need it. */
   hasServed(change: Change): boolean {
     const { row, arrival, author } = change
-    if (this.#paid.get(row) === arrival) return true
-    if (row >= Math.min(this.#row, this.rows) || arrival <= this.from || this.#heldBack.has(author)) return false
-    const visit = this.#visits[countBefore(this.#visits, (one) => one.row <= row) - 1]
+    if (this.paid.get(row) === arrival) return true
+    if (row >= Math.min(this.row, this.rows) || arrival <= this.from || this.heldBack.has(author)) return false
+    const visit = this.visits[countBefore(this.visits, (one) => one.row <= row) - 1]
     return visit !== undefined && arrival <= visit.end
   }
 
   /** Call when a stored change has superseded others. `hasMore` means that the list is incomplete. */
   superseded(change: Change, dropped: readonly Change[], hasMore: boolean): void {
     const isUnsent = ({ row, arrival }: Change): boolean =>
-      this.#owed.has(row) || (row >= this.#row && row < this.rows && arrival > this.from)
+      this.owed.has(row) || (row >= this.row && row < this.rows && arrival > this.from)
     if (!this.canClaim || (!hasMore && !dropped.some(isUnsent))) return
-    for (const { row } of dropped) this.#owed.delete(row)
+    for (const { row } of dropped) this.owed.delete(row)
     // If `change` is superseded itself, or has only let another cell act, any cell of its value may be the successor.
     const isIndirect = dropped.some(({ row, name }) => row === change.row || name.kind !== change.name.kind)
     const successors = isIndirect ? this.cellsOfValue(change, false) : [change]
-    if (!this.#oweAll(successors, owedMax)) this.canClaim = false
+    if (!this.oweAll(successors, owedMax)) this.canClaim = false
   }
 
   /** Whether removals are written faster than they are sent. They would then owe each other permanently. */
   private get isChasing(): boolean {
-    return this.#paymentCount > 2 * this.#paid.size + repeatsSpare
+    return this.paymentCount > 2 * this.paid.size + repeatsSpare
   }
 
   /** Whether a change may remove a value. Any change of an unknown kind may. */
@@ -144,48 +144,48 @@ export class FullPass {
   private cellsOfValue({ name, part }: Change, isWide: boolean): Change[] {
     return [name, name.twin].flatMap((one): Change[] => {
       if (one === undefined) return []
-      return this.#hasElements(one) && !isWide ? [...one.cells(part), ...one.cells(clearPart)] : one.cells()
+      return this.hasElements(one) && !isWide ? [...one.cells(part), ...one.cells(clearPart)] : one.cells()
     })
   }
 
-  #hasElements({ kind }: Name): boolean {
+  private hasElements({ kind }: Name): boolean {
     return kind === 'set' || !this.replica.knowsKind(kind)
   }
 
   /** Searches a value once while the log stays the same, because each of 1,000 authors may have a removal in it. */
-  #oweValue(removal: Change): void {
+  private oweValue(removal: Change): void {
     const { name, part } = removal
     const { end } = this.replica.log
-    const key = `${name.id} ${this.#hasElements(name) ? part : ''}`
-    if (this.#searched?.end !== end || this.#searched.values.size === owedMax) this.#searched = { end, values: new Set() }
-    if (this.#searched.values.has(key)) return
-    this.#searched.values.add(key)
-    const cells = this.cellsOfValue(removal, part === clearPart && !this.#cleared.has(name.id))
-    if (part === clearPart && cells.some((cell) => cell.part !== clearPart)) this.#cleared.add(name.id)
-    this.#oweAll(cells, owedMax / 2)
+    const key = `${name.id} ${this.hasElements(name) ? part : ''}`
+    if (this.searched?.end !== end || this.searched.values.size === owedMax) this.searched = { end, values: new Set() }
+    if (this.searched.values.has(key)) return
+    this.searched.values.add(key)
+    const cells = this.cellsOfValue(removal, part === clearPart && !this.cleared.has(name.id))
+    if (part === clearPart && cells.some((cell) => cell.part !== clearPart)) this.cleared.add(name.id)
+    this.oweAll(cells, owedMax / 2)
   }
 
   /** Owes the newer ones of some cells, unless they were sent, or are still to be visited. Returns false if `max` rows are too few. */
-  #oweAll(cells: readonly Change[], max: number): boolean {
+  private oweAll(cells: readonly Change[], max: number): boolean {
     for (const cell of cells) {
-      const isAhead = cell.row >= this.#row && cell.row < this.rows
+      const isAhead = cell.row >= this.row && cell.row < this.rows
       if (cell.arrival <= this.end || isAhead || this.hasServed(cell)) continue
-      if (this.#owed.size + this.#paid.size >= max) return false
-      this.#owed.add(cell.row)
+      if (this.owed.size + this.paid.size >= max) return false
+      this.owed.add(cell.row)
     }
     return true
   }
 
   /** Like `next`, after the last row. */
-  #pay(): Change | null | undefined {
-    this.#row = Infinity
-    if (this.#owed.size === 0 || !this.canClaim) return undefined
-    this.#payments ??= this.#owed.drain()
-    const row = this.#payments.next().value as number
+  private pay(): Change | null | undefined {
+    this.row = Infinity
+    if (this.owed.size === 0 || !this.canClaim) return undefined
+    this.payments ??= this.owed.drain()
+    const row = this.payments.next().value as number
     const change = this.replica.log.names.cells.heldAt(row)
     if (change === undefined || this.hasServed(change)) return null
-    this.#paid.set(row, change.arrival)
-    this.#paymentCount += 1
+    this.paid.set(row, change.arrival)
+    this.paymentCount += 1
     return change
   }
 }

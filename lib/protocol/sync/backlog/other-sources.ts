@@ -29,12 +29,12 @@ const missesAtFirst = 1_024
 const missesPerMatch = 8
 
 export class OtherSources {
-  #missesLeft = missesAtFirst
+  private missesLeft = missesAtFirst
   /** The log position up to which the peer was told. */
-  #toldTo: number
+  private toldTo: number
 
   constructor(private readonly session: Session) {
-    this.#toldTo = session.replica.log.end
+    this.toldTo = session.replica.log.end
   }
 
   /** Lists only changes that the peer has stated, so it learns nothing that it may not read. */
@@ -44,19 +44,19 @@ export class OtherSources {
     if (peer === null || !serving) return
     const isCatchingUp = receives && (!peer.claimed || afterSilence.isOpen)
     // A restricted peer keeps its order, because `authorize` may read the rights from an earlier writer's data.
-    if (!isCatchingUp || sessions.size === 1 || permit?.hasAll === false) return void (this.#toldTo = log.end)
+    if (!isCatchingUp || sessions.size === 1 || permit?.hasAll === false) return void (this.toldTo = log.end)
     const got = new Map<Author, SeqSet>()
     // An arrival may add a range of a few bytes, and an author's id. Most of the frame must be left for other messages.
     let left = Math.min(arrivalsMax, limits.frameBytesMax / 32)
     let bytesLeft = rangeBytesMax
-    log.arrivals.after(this.#toldTo, (change) => {
+    log.arrivals.after(this.toldTo, (change) => {
       const { author, seq, from } = change
       const isStated = peer.covers(author, seq)
-      if (!isStated && this.#missesLeft === 0) {
-        this.#toldTo = log.end
+      if (!isStated && this.missesLeft === 0) {
+        this.toldTo = log.end
         return false
       }
-      this.#missesLeft += isStated ? missesPerMatch : -1
+      this.missesLeft += isStated ? missesPerMatch : -1
       if (isStated && from !== number && from !== 0 && !dropQueue.has(change)) {
         if (!got.has(author)) left -= author.id.length / 4
         // A range takes a digit for every three bits of the gap before it.
@@ -64,7 +64,7 @@ export class OtherSources {
         if (gap > 0) bytesLeft -= 1 + Math.log2(gap) / 3
         entryOf(got, author).note(seq, Infinity)
       }
-      this.#toldTo = change.arrival
+      this.toldTo = change.arrival
       left -= 1
       return left > 0 && bytesLeft > 0 && got.size < entriesMax
     })

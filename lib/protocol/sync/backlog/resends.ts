@@ -15,30 +15,30 @@ type Resend = { name: Name; author: Author | null; part: string; until: number }
 
 export class Resends {
   /** Cells by row, and whole names by negative id. */
-  readonly #waiting = new LazyMap<number, Resend>()
+  private readonly waiting = new LazyMap<number, Resend>()
   /** Further names to resend, which a scan must find; null if there are none. */
-  #search: { isMeant: (name: Name) => boolean; until: number } | null = null
+  private scan: { isMeant: (name: Name) => boolean; until: number } | null = null
   /** The resend that is in progress; null if there is none. */
-  #current: Generator<Change | null, void, undefined> | null = null
+  private current: Generator<Change | null, void, undefined> | null = null
   /** The ids of the names that `addIfDropped` has looked at. */
-  readonly #checked = new LazySet<number>()
+  private readonly checked = new LazySet<number>()
 
   constructor(private readonly session: Session, private readonly log: Log) {}
 
   get isEmpty(): boolean {
-    return this.#waiting.size === 0 && (this.#search ?? this.#current) === null
+    return this.waiting.size === 0 && (this.scan ?? this.current) === null
   }
 
   has({ row, name }: Change): boolean {
-    return this.#waiting.has(row) || this.#waiting.has(-name.id)
+    return this.waiting.has(row) || this.waiting.has(-name.id)
   }
 
   addCell({ name, author, part, row }: Change): void {
-    this.#waiting.set(row, { name, author, part, until: this.log.end })
+    this.waiting.set(row, { name, author, part, until: this.log.end })
   }
 
   addName(name: Name): void {
-    this.#waiting.set(-name.id, { name, author: null, part: '', until: this.log.end })
+    this.waiting.set(-name.id, { name, author: null, part: '', until: this.log.end })
   }
 
   /**
@@ -47,12 +47,12 @@ export class Resends {
    */
   addIfDropped(name: Name): void {
     const { number, peer, synced, replica: { clock, limits } } = this.session
-    if (synced) return this.#checked.clear()
+    if (synced) return this.checked.clear()
     const { twin } = name
-    if ((twin === undefined && name.size === 1) || this.#checked.has(name.id)) return
+    if ((twin === undefined && name.size === 1) || this.checked.has(name.id)) return
     const names = twin === undefined ? [name] : [name, twin]
     const value = names.find(({ kind }) => isDeletable(kind))
-    for (const { id } of names) this.#checked.add(id)
+    for (const { id } of names) this.checked.add(id)
     // What the peer has just sent may belong to a value that it has started from empty.
     const isHeld = ({ author, seq, from }: Change): boolean => from !== number && peer?.covers(author, seq) === true
     const soon = clock() + limits.skewMsMax
@@ -65,35 +65,35 @@ export class Resends {
   }
 
   search(isMeant: (name: Name) => boolean): void {
-    this.#search = { isMeant, until: this.log.end }
+    this.scan = { isMeant, until: this.log.end }
   }
 
   /** Returns the next cell's current change; null for a skipped cell or name, and undefined at the end. */
   next(): Change | null | undefined {
     while (!this.isEmpty) {
-      this.#current ??= this.#takeAll()
-      const next = this.#current.next()
+      this.current ??= this.takeAll()
+      const next = this.current.next()
       if (next.done !== true) return next.value
-      this.#current = null
+      this.current = null
     }
     return undefined
   }
 
-  *#takeAll(): Generator<Change | null, void, undefined> {
-    for (const [key, resend] of this.#waiting) {
-      this.#waiting.delete(key)
-      yield* this.#cellsOf(resend)
+  private *takeAll(): Generator<Change | null, void, undefined> {
+    for (const [key, resend] of this.waiting) {
+      this.waiting.delete(key)
+      yield* this.cellsOf(resend)
     }
-    const search = this.#search
+    const search = this.scan
     if (search === null) return
-    this.#search = null
+    this.scan = null
     for (const name of this.log.names) {
-      if (search.isMeant(name)) yield* this.#cellsOf({ name, author: null, part: '', until: search.until })
+      if (search.isMeant(name)) yield* this.cellsOf({ name, author: null, part: '', until: search.until })
       else yield null
     }
   }
 
-  *#cellsOf({ name, author, part, until }: Resend): Generator<Change | null, void, undefined> {
+  private *cellsOf({ name, author, part, until }: Resend): Generator<Change | null, void, undefined> {
     const cells = author === null ? this.log.cellsOf(name) : [this.log.names.find(name.kind, name.text)?.find(author, part)]
     for (const change of cells) {
       yield change !== undefined && (change.arrival <= until || change.from !== this.session.number) ? change : null

@@ -11,38 +11,38 @@ import type { Session } from '../session.js'
 
 export class WholeValueRequests {
   /** The kinds and names that this session has listed. */
-  readonly #listed = new Set<string>()
-  readonly #unsent: [kind: string, name: string][] = []
+  private readonly listed = new Set<string>()
+  private readonly unsent: [kind: string, name: string][] = []
   /** The timestamp of the ping behind the last request. */
-  #pingAt = 0
+  private pingAt = 0
   /** Whether a claim has ended the catch-up. Requests for later names would never end beside a busy peer. */
-  #isListComplete = false
+  private isListComplete = false
 
   constructor(private readonly session: Session) {}
 
   /** Call for a change with an expiry, which such a peer has sent before its first claim. */
   add(kind: string, text: string): void {
     const key = `${kind} ${text}`
-    if (this.#isListComplete || !isDeletable(kind) || this.#listed.has(key)) return
-    this.#listed.add(key)
-    this.#unsent.push([kind, text], [markerKindOf(kind), text])
+    if (this.isListComplete || !isDeletable(kind) || this.listed.has(key)) return
+    this.listed.add(key)
+    this.unsent.push([kind, text], [markerKindOf(kind), text])
     this.session.wake()
   }
 
   /** Handles a claim, and returns whether it follows all the answers. */
   claimed(): boolean {
-    this.#isListComplete = true
-    return this.#unsent.length === 0 && this.session.heartbeat.echoedTo >= this.#pingAt
+    this.isListComplete = true
+    return this.unsent.length === 0 && this.session.heartbeat.echoedTo >= this.pingAt
   }
 
   next(now: number): Frame | null {
     const { heartbeat, repeats, replica: { limits } } = this.session
-    if (this.#unsent.length === 0) return null
+    if (this.unsent.length === 0) return null
     // JSON may need six bytes for each byte of a name.
     const count = Math.min(limits.asksMax, Math.floor(limits.frameBytesMax / 8 / limits.nameBytesMax))
     const ping = heartbeat.ping(now, true)
-    this.#pingAt = ping.t[0]
+    this.pingAt = ping.t[0]
     repeats.allowResend()
-    return [{ w: {}, n: this.#unsent.splice(-Math.max(count, 1)) }, ping]
+    return [{ w: {}, n: this.unsent.splice(-Math.max(count, 1)) }, ping]
   }
 }

@@ -49,11 +49,11 @@ const refuserDistance = 1_000
 const fastDistance = 100_000
 
 export class AuthorRoutes {
-  readonly #routes = new LazyMap<Author, Route>()
+  private readonly routes = new LazyMap<Author, Route>()
   /**
    * The sessions that lie on a cycle, or lead from an author to one. Only these exchange numbers.
    */
-  readonly #exchanges = new LazyMap<Session, Exchange>()
+  private readonly exchanges = new LazyMap<Session, Exchange>()
   /**
    * Replaces the limit `haveMs` in those sessions, unless it is null. If acknowledgements come later
    * than peers hold changes back, every peer sends its copy.
@@ -62,12 +62,12 @@ export class AuthorRoutes {
 
   /** Whether either end of a session may hold changes back. */
   has(session: Session): boolean {
-    return this.#exchanges.has(session)
+    return this.exchanges.has(session)
   }
 
   /** Returns the shortest time between two acknowledgements in a session. */
   haveMsOf(session: Session): number {
-    return this.haveMs !== null && this.#exchanges.has(session) ? this.haveMs : session.replica.limits.haveMs
+    return this.haveMs !== null && this.exchanges.has(session) ? this.haveMs : session.replica.limits.haveMs
   }
 
   /**
@@ -76,7 +76,7 @@ export class AuthorRoutes {
    * A peer need not report such a clock (fast-clocks.ts), so every relay is suspect here.
    */
   awaitsClaimOf(author: Author, by: Session): boolean {
-    const route = this.#routes.get(author)
+    const route = this.routes.get(author)
     if (route?.detour === undefined || isAuthor(by, author)) return false
     if (!isAuthor(route.source, author) || !isUsable(route.source, author)) return false
     // Ignored claims slow down a host that is behind, so it ignores them only if it holds something that expires.
@@ -85,59 +85,59 @@ export class AuthorRoutes {
 
   /** Whether an author has a route on which no relay is known to have a fast clock. */
   avoidsFastPeers(author: Author): boolean {
-    const route = this.#routes.get(author)
+    const route = this.routes.get(author)
     if (route === undefined || route.distance >= fastDistance || !isUsable(route.source, author)) return false
     // A detour keeps its route, even if the source has lost its own.
-    return route.detour === undefined || this.#distanceVia(author, route.source) < fastDistance
+    return route.detour === undefined || this.distanceVia(author, route.source) < fastDistance
   }
 
   /** Call when a session has brought a new change. Starts a route if the author has none. */
   arrived(author: Author, session: Session): void {
-    if (this.#exchanges.size === 0) return
-    const route = this.#routes.get(author)
+    if (this.exchanges.size === 0) return
+    const route = this.routes.get(author)
     route?.detour?.brought(session)
     if (route === undefined || !isUsable(route.source, author) || route.detour?.via.peerWithholds === true)
-      this.#start(author, session)
-    else if (route.source !== session && route.detour === undefined) this.#consider(author, session)
+      this.start(author, session)
+    else if (route.source !== session && route.detour === undefined) this.consider(author, session)
     else return
     this.sendBack(author, session)
   }
 
   /** Call when `session` has brought a change that `first` had brought before. */
   duplicated(author: Author, session: Session, first: Session | null): void {
-    this.#routes.get(author)?.detour?.brought(session)
+    this.routes.get(author)?.detour?.brought(session)
     this.askAgain(author, session)
     if (first === null || !hasRoutes(session, author) || !hasRoutes(first, author)) return
-    this.#exchangeOf(session)
-    this.#exchangeOf(first)
+    this.exchangeOf(session)
+    this.exchangeOf(first)
     this.arrived(author, first)
-    this.#consider(author, session)
+    this.consider(author, session)
     this.askAgain(author, first)
   }
 
   /** Call when a peer has stated that it holds an author's changes up to `seq`. */
   stated(author: Author, session: Session, seq: number): void {
     if (!session.synced && session.counts.changesIn > 0 && seq > author.held.top) session.peer?.markWriter(author)
-    const route = this.#routes.get(author)
+    const route = this.routes.get(author)
     if (route === undefined) return
-    const ahead = this.#exchanges.get(session)?.ahead
+    const ahead = this.exchanges.get(session)?.ahead
     const now = session.heartbeat.heardAt
     const isAhead = seq > author.held.top && ahead?.has(author) === false
     // A source that is first again gets its route back. The author need not be first.
     if (route.source === session && route.detour?.isOver(now) === true) {
-      if (isAuthor(session, author) || (isAhead && !this.#isAwaited(author))) this.endDetour(author, route, route.detour, now)
+      if (isAuthor(session, author) || (isAhead && !this.isAwaited(author))) this.endDetour(author, route, route.detour, now)
     }
     if (isAhead) ahead.set(author, { seq, since: now })
   }
 
   /** Asks a peer for the changes that it has stated, if they are overdue. Returns when to look again. */
   requestOverdue(session: Session, now: number): number {
-    const ahead = this.#exchanges.get(session)?.ahead
+    const ahead = this.exchanges.get(session)?.ahead
     if (ahead === undefined || ahead.size === 0) return Infinity
     let nextAt = Infinity
     for (const [author, missed] of ahead) {
-      const [route, seq] = [this.#routes.get(author), session.peer?.held(author)?.top ?? 0]
-      if (route?.detour?.leaves != null) this.#advance(author, route.detour, now)
+      const [route, seq] = [this.routes.get(author), session.peer?.held(author)?.top ?? 0]
+      if (route?.detour?.leaves != null) this.advance(author, route.detour, now)
       else if (missed.since === Infinity && missed.seq > author.held.top) continue
       else if (route === undefined || seq <= author.held.top || senderOf(route) === session) ahead.delete(author)
       else if (missed.seq <= author.held.top) ahead.set(author, { seq, since: now })
@@ -151,16 +151,16 @@ export class AuthorRoutes {
   /** Call when a peer has told its number for an author. */
   offered(author: Author, session: Session, number: number): void {
     const offer = number === 0 || number > offerMax ? Infinity : number
-    this.#exchangeOf(session)?.offers.set(author, offer)
-    const route = this.#routes.get(author)
+    this.exchangeOf(session)?.offers.set(author, offer)
+    const route = this.routes.get(author)
     if (route?.source === session && senderOf(route) === session && offer > route.offer && !isAuthor(session, author))
-      this.#drop(author)
-    else if (route !== undefined) this.#consider(author, session)
+      this.drop(author)
+    else if (route !== undefined) this.consider(author, session)
   }
 
   /** Call at each ping of a peer, with the round trip that was known before. */
   echoed(session: Session, beforeMs: number | null): void {
-    if (!this.#exchanges.has(session)) return
+    if (!this.exchanges.has(session)) return
     const { heartbeat, peer, replica: { log } } = session
     // Measure a much longer round trip again, or one stall would prolong all timeouts.
     if ((heartbeat.rttMs ?? 0) > 2 * (beforeMs ?? 0) + stallMs) heartbeat.ask(-Infinity)
@@ -171,40 +171,40 @@ export class AuthorRoutes {
 
   /** Call when a session's shortest round trip has become shorter, or its peer is no longer fast. */
   measured(session: Session): void {
-    for (const [author, { source, offer }] of this.#routes) {
-      this.#consider(author, session, source === session ? offer : undefined)
+    for (const [author, { source, offer }] of this.routes) {
+      this.consider(author, session, source === session ? offer : undefined)
     }
   }
 
   /** Call when a peer has begun to refuse changes, or is found to be fast. The routes that it relays get longer. */
   avoid(session: Session): void {
-    for (const [author, { source }] of this.#routes) if (source === session && !isAuthor(session, author)) this.#drop(author)
+    for (const [author, { source }] of this.routes) if (source === session && !isAuthor(session, author)) this.drop(author)
   }
 
   /** Call when a session has ended. */
   remove(session: Session): void {
-    this.#exchanges.delete(session)
-    for (const [author, { source, detour }] of this.#routes) if (source === session || detour?.via === session) this.#drop(author)
+    this.exchanges.delete(session)
+    for (const [author, { source, detour }] of this.routes) if (source === session || detour?.via === session) this.drop(author)
   }
 
   /** Call when an author leaves the log. */
   forget(author: Author): void {
-    this.#routes.delete(author)
-    for (const { offers, told, ahead } of this.#exchanges.values()) for (const map of [offers, told, ahead]) map.delete(author)
+    this.routes.delete(author)
+    for (const { offers, told, ahead } of this.exchanges.values()) for (const map of [offers, told, ahead]) map.delete(author)
   }
 
   /** Starts a route over the session that has brought a change, or over a better offer. */
-  #start(author: Author, session: Session): void {
-    this.#drop(author)
+  private start(author: Author, session: Session): void {
+    this.drop(author)
     if (session.heartbeat.rttMs === null) session.heartbeat.ask(-Infinity)
     // A relay offers its distance only in an exchange.
-    if (!isAuthor(session, author) && isUsable(session, author)) this.#exchangeOf(session)
-    this.#consider(author, session, this.#offerOf(author, session) ?? assumedOffer)
-    for (const other of this.#exchanges.keys()) this.#consider(author, other)
+    if (!isAuthor(session, author) && isUsable(session, author)) this.exchangeOf(session)
+    this.consider(author, session, this.offerOf(author, session) ?? assumedOffer)
+    for (const other of this.exchanges.keys()) this.consider(author, other)
   }
 
-  #drop(author: Author): void {
-    if (this.#routes.delete(author)) this.#tellAll(author)
+  private drop(author: Author): void {
+    if (this.routes.delete(author)) this.tellAll(author)
   }
 
   /**
@@ -213,18 +213,18 @@ export class AuthorRoutes {
    * the source has other peers to help it, and may just be busy. An author has its own changes.
    */
   private sendBack(author: Author, other: Session): void {
-    const source = this.#routes.get(author)?.source
+    const source = this.routes.get(author)?.source
     if (source === undefined || source === other || isAuthor(source, author)) return
-    for (const third of this.#exchanges.keys()) {
-      if (third !== source && third !== other && this.#distanceVia(author, third) < Infinity) return
+    for (const third of this.exchanges.keys()) {
+      if (third !== source && third !== other && this.distanceVia(author, third) < Infinity) return
     }
     source.sender.backlog.releaseAuthor(author)
     source.wake()
   }
 
   /** Whether any peer has stated a change of the author that is still missing. */
-  #isAwaited(author: Author): boolean {
-    return [...this.#exchanges.values()].some(({ ahead }) => (ahead.get(author)?.since ?? Infinity) < Infinity)
+  private isAwaited(author: Author): boolean {
+    return [...this.exchanges.values()].some(({ ahead }) => (ahead.get(author)?.since ?? Infinity) < Infinity)
   }
 
   /** Begins a detour if a change is overdue that `via` stated at `since`. */
@@ -239,22 +239,22 @@ export class AuthorRoutes {
     const detour = detourAt(now)
     if (detour === null || detour.isPremature(last?.via ?? source, since)) return
     if (last === undefined && route.ended !== undefined) detour.follow(route.ended)
-    this.#divert(author, route, detour)
+    this.divert(author, route, detour)
     if (detour.leaves === null) this.asked(author, via)
     else detour.leaves.heartbeat.ask(now + 1)
   }
 
   /** Takes the second step of a detour, if that is due. */
-  #advance(author: Author, detour: Detour, now: number): void {
+  private advance(author: Author, detour: Detour, now: number): void {
     if (!detour.canAsk(now)) return
     detour.ask(now)
-    this.#tellAll(author)
+    this.tellAll(author)
     this.asked(author, detour.via)
   }
 
   /** Call when the peer of a detour was asked to send. */
   private asked(author: Author, via: Session): void {
-    const missed = this.#exchanges.get(via)?.ahead.get(author)
+    const missed = this.exchanges.get(via)?.ahead.get(author)
     if (missed !== undefined) missed.since = Infinity
     this.sendBack(author, via)
   }
@@ -262,31 +262,31 @@ export class AuthorRoutes {
   private endDetour(author: Author, route: Route, detour: Detour, now: number): void {
     detour.end(now)
     route.ended = detour
-    this.#divert(author, route, undefined)
+    this.divert(author, route, undefined)
   }
 
-  #divert(author: Author, route: Route, detour: Detour | undefined): void {
+  private divert(author: Author, route: Route, detour: Detour | undefined): void {
     const before = senderOf(route)
     route.detour = detour
-    this.#tellAll(author)
+    this.tellAll(author)
     if (before !== null) this.askAgain(author, before, true)
   }
 
   /** Asks a peer to hold back, unless it is the one that should send. */
   private askAgain(author: Author, session: Session, isUrgent = false): void {
-    const number = this.#exchanges.get(session)?.told.get(author) ?? 0
+    const number = this.exchanges.get(session)?.told.get(author) ?? 0
     if (number > 0) session.sender.ackSender.routeRequests.add(author, number, isUrgent)
   }
 
   /** Makes a session the author's source, if that gives a shorter route. The author itself beats every relay. */
-  #consider(author: Author, source: Session, offer = this.#offerOf(author, source) ?? Infinity): void {
-    const known = this.#routes.get(author)
+  private consider(author: Author, source: Session, offer = this.offerOf(author, source) ?? Infinity): void {
+    const known = this.routes.get(author)
     const [isDirect, wasDirect] = [isAuthor(source, author), known !== undefined && isAuthor(known.source, author)]
     const distance = offer + lengthOf(source) + (isDirect ? 0 : this.surchargeOf(source))
     const isBetter = isDirect === wasDirect ? distance < (known?.distance ?? Infinity) : isDirect
     if (!isBetter || !isUsable(source, author) || author === source.replica.own) return
-    this.#routes.set(author, { ...known, source, offer, distance, detour: known?.detour })
-    this.#tellAll(author)
+    this.routes.set(author, { ...known, source, offer, distance, detour: known?.detour })
+    this.tellAll(author)
   }
 
   /** Whether a link is still in its first sync, or has a queue. */
@@ -299,38 +299,38 @@ export class AuthorRoutes {
     return relay.refusedByPeer.size > 0 ? refuserDistance : 0
   }
 
-  #distanceVia(author: Author, session: Session): number {
-    return (this.#offerOf(author, session) ?? Infinity) + lengthOf(session)
+  private distanceVia(author: Author, session: Session): number {
+    return (this.offerOf(author, session) ?? Infinity) + lengthOf(session)
   }
 
   /** Returns a peer's distance from the author; undefined if the peer has not told any. */
-  #offerOf(author: Author, session: Session): number | undefined {
-    return isAuthor(session, author) ? 0 : this.#exchanges.get(session)?.offers.get(author)
+  private offerOf(author: Author, session: Session): number | undefined {
+    return isAuthor(session, author) ? 0 : this.exchanges.get(session)?.offers.get(author)
   }
 
   /**
    * Returns a session's exchange, and begins it if needed; null if the session cannot take part.
    */
-  #exchangeOf(session: Session): Exchange | null {
+  private exchangeOf(session: Session): Exchange | null {
     if (session.isJournaledOnly || session.state !== 'open') return null
-    const known = this.#exchanges.get(session)
+    const known = this.exchanges.get(session)
     if (known !== undefined) return known
     const exchange: Exchange = { offers: new Map(), told: new Map(), ahead: new Map() }
-    this.#exchanges.set(session, exchange)
+    this.exchanges.set(session, exchange)
     if (session.heartbeat.rttMs === null) session.heartbeat.ask(-Infinity)
-    for (const author of this.#routes.keys()) this.#tell(author, session, exchange)
+    for (const author of this.routes.keys()) this.tell(author, session, exchange)
     session.wake()
     return exchange
   }
 
-  #tellAll(author: Author): void {
-    for (const [session, exchange] of this.#exchanges) this.#tell(author, session, exchange)
+  private tellAll(author: Author): void {
+    for (const [session, exchange] of this.exchanges) this.tell(author, session, exchange)
   }
 
   /** Tells a peer its number, if that has changed. An author is asked to hold back only for a detour, or on its second link. */
-  #tell(author: Author, session: Session, { told }: Exchange): void {
+  private tell(author: Author, session: Session, { told }: Exchange): void {
     const { ackSender, backlog } = session.sender
-    const route = this.#routes.get(author)
+    const route = this.routes.get(author)
     let number = numberFor(session, route)
     const before = told.get(author)
     if (isAuthor(session, author)) {

@@ -17,33 +17,33 @@ const neededSavingsFactor = 20
 export class ClaimSchedule {
   /** The earliest time for a release; `Infinity` if nothing was held back since the last one. */
   claimAt = Infinity
-  #savedBytes = 0
-  #isNeeded = false
+  private savedBytes = 0
+  private isNeeded = false
 
   /** Call for each change that is held back. */
   held(bytes: number, now: number): void {
     this.claimAt = Math.min(this.claimAt, now + claimMs)
-    this.#savedBytes += bytes
+    this.savedBytes += bytes
   }
 
   /** Call when held-back changes of this size are sent after all, or are about to be counted again. */
   withdraw(bytes: number): void {
-    this.#savedBytes = Math.max(0, this.#savedBytes - bytes)
+    this.savedBytes = Math.max(0, this.savedBytes - bytes)
   }
 
   /** Call when the peer has a gap, or waits for a claim. */
   need(): void {
-    this.#isNeeded = true
+    this.isNeeded = true
   }
 
   isCheap(bytes: number): boolean {
-    return this.#savedBytes >= (this.#isNeeded ? neededSavingsFactor : savingsFactor) * (bytes - harmlessBytes)
+    return this.savedBytes >= (this.isNeeded ? neededSavingsFactor : savingsFactor) * (bytes - harmlessBytes)
   }
 
   /** Call at each release and each full claim. */
   restart(): void {
     this.claimAt = Infinity
-    this.#savedBytes = 0
-    this.#isNeeded = false
+    this.savedBytes = 0
+    this.isNeeded = false
   }
 }

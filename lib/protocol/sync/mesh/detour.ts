@@ -43,11 +43,11 @@ const stayMsMax = 120_000
 
 export class Detour {
   /** Whether `via` has sent one of the author's changes. */
-  #hasBrought = false
+  private hasBrought = false
   /** The timestamp of the last ping to `leaves` before this detour. */
-  readonly #pingAt: number
-  #stayMs: number
-  #endedAt = -Infinity
+  private readonly pingAt: number
+  private stayMs: number
+  private endedAt = -Infinity
 
   /**
    * @param leaves the late sender; null once `via` is asked
@@ -55,8 +55,8 @@ export class Detour {
    * @param at when the current step began
    */
   constructor(readonly via: Session, public leaves: Session | null, private readonly waitedMs: number, private at: number) {
-    this.#pingAt = leaves?.heartbeat.sentAt ?? 0
-    this.#stayMs = Math.min(stayFactor * waitedMs, backoffMs)
+    this.pingAt = leaves?.heartbeat.sentAt ?? 0
+    this.stayMs = Math.min(stayFactor * waitedMs, backoffMs)
   }
 
   /** Returns a detour if the source is late with a change that `via` stated at `since`; otherwise null. */
@@ -72,7 +72,7 @@ export class Detour {
     if (now >= this.at + backoffMs) return Detour.from(this.via, via, since, now)
     const waitedMs = now - Math.max(since, this.at + lengthOf(this.via))
     // A peer that talks, but brings nothing, is quiet too. So it cannot keep the route by false statements.
-    const heardAt = this.#hasBrought ? this.via.heartbeat.heardAt : Math.min(this.at, this.via.heartbeat.heardAt)
+    const heardAt = this.hasBrought ? this.via.heartbeat.heardAt : Math.min(this.at, this.via.heartbeat.heardAt)
     if (isLongQuiet(this.via, heardAt, now)) return waitedMs < graceMs ? null : new Detour(via, null, waitedMs, now)
     const patienceMs = backoffFactor * this.waitedMs * (1 - (now - this.at) / backoffMs)
     return waitedMs < Math.max(lateMsOf(this.via), patienceMs) ? null : new Detour(via, this.via, waitedMs, now)
@@ -92,7 +92,7 @@ export class Detour {
 
   /** Call when a session has brought one of the author's changes. */
   brought(session: Session): void {
-    this.#hasBrought ||= session === this.via
+    this.hasBrought ||= session === this.via
   }
 
   /** Whether the first step is over, because the late sender has echoed, or has taken too long for that. */
@@ -101,7 +101,7 @@ export class Detour {
     if (leaves === null) return false
     const { echoedTo, heardAt } = leaves.heartbeat
     const isEchoLate = now >= this.at + timeoutOf(leaves) + echoMs
-    return echoedTo > this.#pingAt || isEchoLate || isLongQuiet(leaves, heardAt, now) || this.isOver(now)
+    return echoedTo > this.pingAt || isEchoLate || isLongQuiet(leaves, heardAt, now) || this.isOver(now)
   }
 
   /** Begins the second step. */
@@ -111,18 +111,18 @@ export class Detour {
   }
 
   isOver(now: number): boolean {
-    return now >= this.at + this.#stayMs
+    return now >= this.at + this.stayMs
   }
 
   end(now: number): void {
-    this.#endedAt = now
+    this.endedAt = now
   }
 
   /** Call at the start, with the route's last detour that has ended. Handles a relapse. */
   follow(ended: Detour): void {
-    if (this.at >= ended.#endedAt + backoffMs) return
+    if (this.at >= ended.endedAt + backoffMs) return
     this.leaves = null
-    this.#stayMs = Math.max(this.#stayMs, Math.min(backoffFactor * ended.#stayMs, stayMsMax))
+    this.stayMs = Math.max(this.stayMs, Math.min(backoffFactor * ended.stayMs, stayMsMax))
   }
 }
 

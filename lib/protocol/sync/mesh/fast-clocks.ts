@@ -42,10 +42,10 @@ type FastPeer = {
 
 export class FastClocks {
   /** The latest expiry of the changes that this host may have dropped too early; 0 if there are none. */
-  #until = 0
-  /** The `#until` that each peer knows. */
-  readonly #told = new LazyMap<Session, number>()
-  readonly #peers = new LazyMap<Session, FastPeer>()
+  private until = 0
+  /** The `until` that each peer knows. */
+  private readonly told = new LazyMap<Session, number>()
+  private readonly peers = new LazyMap<Session, FastPeer>()
 
   constructor(private readonly replica: Replica) {}
 
@@ -54,54 +54,54 @@ export class FastClocks {
    * when the ping that it has last echoed was sent. So a stall of the link is not taken for a wrong clock.
    */
   arrivedLate({ heartbeat: { heardAt, echoedTo, beganAt } }: Session, until: number, overAt: number): void {
-    this.#add(until, overAt + healthySkewMs + heardAt - Math.max(echoedTo, beganAt))
+    this.add(until, overAt + healthySkewMs + heardAt - Math.max(echoedTo, beganAt))
   }
 
   /** Call when this host drops or withholds a change that it holds. If that is long after `overAt`, the clock may have jumped. */
   dropped(until: number, overAt = until): void {
-    this.#add(until, overAt + this.replica.limits.skewMsMax)
+    this.add(until, overAt + this.replica.limits.skewMsMax)
   }
 
-  #add(until: number, suspectAt: number): void {
-    if (until > this.#until && this.replica.clock() > suspectAt) this.#until = until
+  private add(until: number, suspectAt: number): void {
+    if (until > this.until && this.replica.clock() > suspectAt) this.until = until
   }
 
   /** Adds the field `expired` to a `have` if the time has risen, so that no claim arrives before it. */
   tell(have: Have, session: Session): void {
-    if (this.#until <= (this.#told.get(session) ?? 0) || session.withholds) return
-    if (this.#until <= this.replica.clock()) return void this.#told.set(session, have.expired = this.#until)
+    if (this.until <= (this.told.get(session) ?? 0) || session.withholds) return
+    if (this.until <= this.replica.clock()) return void this.told.set(session, have.expired = this.until)
     // The clock was corrected, so new peers must not take this host for fast.
-    this.#until = 0
-    this.#told.clear()
+    this.until = 0
+    this.told.clear()
   }
 
   /** Takes a peer's field `expired`. Call it before the claim of the same `have`. */
   noteExpired(session: Session, until: number): void {
-    const known = this.#peers.get(session)
+    const known = this.peers.get(session)
     if (known !== undefined) known.until = Math.max(known.until, until)
     else if (until > this.replica.clock()) {
-      this.#peers.set(session, { until, claims: new Map(), searches: new Map(), dueAt: Infinity, repeatedAt: 0 })
+      this.peers.set(session, { until, claims: new Map(), searches: new Map(), dueAt: Infinity, repeatedAt: 0 })
       this.replica.sessions.routes.avoid(session)
     }
   }
 
   isFast(session: Session): boolean {
-    return this.#peers.has(session)
+    return this.peers.has(session)
   }
 
   /** Call at each ping. A peer is fast until `skewMsMax` after all that it has dropped has expired here too. */
   forgetIfCaughtUp(session: Session): void {
-    const peer = this.#peers.get(session)
+    const peer = this.peers.get(session)
     const { clock, limits, sessions } = this.replica
     if (peer === undefined || clock() < peer.until + limits.skewMsMax) return
-    this.#peers.delete(session)
+    this.peers.delete(session)
     for (const repeat of peer.claims.values()) repeat()
     sessions.routes.measured(session)
   }
 
   /** Returns whether a peer's claim about an author must wait. If so, `repeat` is called later, unless the peer claims again. */
   defer(author: Author, by: Session, repeat: () => void): boolean {
-    const peer = this.#peers.get(by)
+    const peer = this.peers.get(by)
     const { sessions } = this.replica
     if (peer === undefined || author.host === by.peer?.host) return false
     const hasOtherRoute = sessions.routes.avoidsFastPeers(author)
@@ -133,12 +133,12 @@ export class FastClocks {
 
   /** When `tick` is due for a session. */
   deadlineOf(session: Session): number {
-    return this.#peers.get(session)?.dueAt ?? Infinity
+    return this.peers.get(session)?.dueAt ?? Infinity
   }
 
   /** Repeats a peer's deferred claims, if that is due. */
   tick(session: Session, now: number): void {
-    const peer = this.#peers.get(session)
+    const peer = this.peers.get(session)
     if (peer === undefined || now < peer.dueAt) return
     peer.dueAt = Infinity
     peer.repeatedAt = now
@@ -147,12 +147,12 @@ export class FastClocks {
 
   /** Call when a session has ended. */
   remove(session: Session): void {
-    this.#told.delete(session)
-    this.#peers.delete(session)
+    this.told.delete(session)
+    this.peers.delete(session)
   }
 
   /** Call when an author leaves the log. */
   forget(author: Author): void {
-    for (const { claims, searches } of this.#peers.values()) for (const map of [claims, searches]) map.delete(author)
+    for (const { claims, searches } of this.peers.values()) for (const map of [claims, searches]) map.delete(author)
   }
 }

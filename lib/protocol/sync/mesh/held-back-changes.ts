@@ -83,7 +83,7 @@ export class HeldBackChanges {
   allowance: QueueAllowance | null = null
   private progress: PeerProgress | null = null
   /** Whether a change ahead of the cursor may stand for a dropped cell that the peer lacks. */
-  #hasDropped = true
+  private hasDropped = true
 
   /** The type leaves out the sender, so that only `Backlog` can release. */
   constructor(private readonly session: Pick<Session, 'heartbeat' | 'peer' | 'refusedByPeer' | 'replica' | 'withholds'>) {}
@@ -113,19 +113,19 @@ export class HeldBackChanges {
   }
 
   get isReleaseCheap(): boolean {
-    return this.schedule?.isCheap(this.#bytes) ?? true
+    return this.schedule?.isCheap(this.bytes) ?? true
   }
 
   /** When the changes are overdue that the peer lacks. */
   get dueAt(): number {
     const { allowance, progress, canPeerAsk } = this
-    const oldest = this.#timed
+    const oldest = this.timed
     if (oldest === undefined || allowance === null || progress === null) return Infinity
-    if (!canPeerAsk) return oldest.beganAt + this.#waitMs + allowance.msFor(this.#bytes)
+    if (!canPeerAsk) return oldest.beganAt + this.waitMs + allowance.msFor(this.bytes)
     // A peer does not ask for a change that its source has skipped. But a catch-up skips changes only for a while.
     const willAsk = !progress.isSkipping || this.state === 'deferring'
-    const allowedMs = willAsk ? Math.min(this.#bytes / slowBytesPerMs, askingMsMax) : allowance.msFor(this.#bytes)
-    return Math.max(oldest.beganAt, progress.advancedAt) + this.#waitMs + allowedMs
+    const allowedMs = willAsk ? Math.min(this.bytes / slowBytesPerMs, askingMsMax) : allowance.msFor(this.bytes)
+    return Math.max(oldest.beganAt, progress.advancedAt) + this.waitMs + allowedMs
   }
 
   /** When a full claim is worth a release. Events behind a refused change cannot wait for a cheap one. */
@@ -133,7 +133,7 @@ export class HeldBackChanges {
     const { schedule, generations: [oldest], session: { refusedByPeer, replica: { log } } } = this
     const mayEventsWait = refusedByPeer.size > 0 && log.names.groups.has(eventKind)
     if (schedule === null || !(this.isReleaseCheap || mayEventsWait)) return Infinity
-    return Math.min(schedule.claimAt, oldest?.bytes === 0 ? oldest.beganAt + this.#waitMs : Infinity)
+    return Math.min(schedule.claimAt, oldest?.bytes === 0 ? oldest.beganAt + this.waitMs : Infinity)
   }
 
   /** Moves to the next state. */
@@ -188,10 +188,10 @@ export class HeldBackChanges {
     // Behind a held-back removal no source could claim, so the peer's gaps would stay, and no round would end.
     if (isRemoval && state === 'deferring') return false
     const bytes = changeBytes + name.text.length + part.length + kind.bytes(body)
-    const generation = this.#generationAt(heartbeat.pulledAt, from)
+    const generation = this.generationAt(heartbeat.pulledAt, from)
     raise(generation.seqs, author, seq)
     generation.bytes += bytes
-    generation.supersedesOthers ||= isRemoval || (this.#hasDropped && (name.kind === 'register' || name.markers !== undefined))
+    generation.supersedesOthers ||= isRemoval || (this.hasDropped && (name.kind === 'register' || name.markers !== undefined))
     this.progress ??= new PeerProgress()
     this.progress.held(seq, this.session.peer?.held(author))
     this.schedule ??= new ClaimSchedule()
@@ -203,13 +203,13 @@ export class HeldBackChanges {
 
   /** Call when a cell is dropped that the peer may lack. The change that stands for it may wait already, or come later. */
   dropped(): void {
-    this.#hasDropped = true
+    this.hasDropped = true
     for (const generation of this.generations) generation.supersedesOthers = true
   }
 
   /** Call when the cursor has reached the end of the log. */
   drained(): void {
-    this.#hasDropped = false
+    this.hasDropped = false
   }
 
   /** Call when the peer has stated some entries. Ends the wait of the changes that its vector now covers. */
@@ -228,23 +228,23 @@ export class HeldBackChanges {
     for (const generation of this.generations.slice(0, received)) generation.bytes = 0
     if (oldest.seqs.size > 0) return
     // The peer collects its acknowledgements for up to half of `heldMs`.
-    allowance.acknowledged(heardAt - (oldest.beganAt + this.#waitMs - heldMs / 2), heardAt)
+    allowance.acknowledged(heardAt - (oldest.beganAt + this.waitMs - heldMs / 2), heardAt)
     replica.events?.dropSent()
   }
 
   /** Stops holding back the authors whose source has not delivered by `now`. */
   expire(now: number): void {
     if (now < this.dueAt) return
-    this.allowance?.copied(this.#bytes, now)
-    for (const [author, seq] of this.#timed?.seqs ?? []) {
+    this.allowance?.copied(this.bytes, now)
+    for (const [author, seq] of this.timed?.seqs ?? []) {
       if ((this.session.peer?.held(author)?.top ?? 0) < seq) this.authors.delete(author)
     }
   }
 
   /** Forgets the waiting changes, because the cursor visits them again. Returns their authors. */
   clear(): Set<Author> {
-    this.#hasDropped ||= this.supersedesOthers
-    this.schedule?.withdraw(this.#bytes)
+    this.hasDropped ||= this.supersedesOthers
+    this.schedule?.withdraw(this.bytes)
     return new Set(this.generations.splice(0).flatMap(({ seqs }) => [...seqs.keys()]))
   }
 
@@ -254,7 +254,7 @@ export class HeldBackChanges {
   }
 
   /** Returns the generation that a change joins now, and begins it if needed. */
-  #generationAt(now: number, from: number): Generation {
+  private generationAt(now: number, from: number): Generation {
     const youngest = this.generations.at(-1)
     if (youngest === undefined) this.allowance?.age(now)
     else if (now <= youngest.beganAt + generationMs) return youngest
@@ -264,17 +264,17 @@ export class HeldBackChanges {
   }
 
   /** The generation for which the timer runs. */
-  get #timed(): Generation | undefined {
+  private get timed(): Generation | undefined {
     return this.generations.find(({ bytes }) => bytes > 0)
   }
 
   /** A peer that keeps up acknowledges a change within this time. */
-  get #waitMs(): number {
+  private get waitMs(): number {
     return heldMs + Math.min(this.session.heartbeat.rttMinMs, heldMs)
   }
 
   /** The size of the waiting generations. */
-  get #bytes(): number {
+  private get bytes(): number {
     return this.generations.reduce((sum, { bytes }) => sum + bytes, 0)
   }
 }

@@ -16,17 +16,17 @@ import type { Session } from '../session.js'
 
 export class PartialClaims {
   /** The seqs that the peer must acknowledge in this round; null if none is under way. */
-  #round: Map<Author, Seq> | null = null
+  private round: Map<Author, Seq> | null = null
   /** The end of the log at the last checkpoint. */
-  #checkpoint = 0
+  private checkpoint = 0
   /** For each `have` that was built while changes were held back: whether it is a checkpoint. */
-  #checkpoints: WeakMap<Have, boolean> | null = null
+  private checkpoints: WeakMap<Have, boolean> | null = null
 
   constructor(private readonly session: Session) {}
 
   get isRoundOver(): boolean {
-    if (this.#round === null) return false
-    for (const [author, seq] of this.#round) if ((this.session.peer?.held(author)?.have ?? 0) < seq) return false
+    if (this.round === null) return false
+    for (const [author, seq] of this.round) if ((this.session.peer?.held(author)?.have ?? 0) < seq) return false
     return true
   }
 
@@ -50,37 +50,37 @@ export class PartialClaims {
   }
 
   isCheckpoint(have: Have): boolean {
-    return this.#checkpoints?.get(have) ?? (have.wait !== true && (have.y ?? have.p) !== undefined)
+    return this.checkpoints?.get(have) ?? (have.wait !== true && (have.y ?? have.p) !== undefined)
   }
 
   /** Call with each `have` that follows all changes but the held-back ones. */
   served(have: Have): void {
     const { sender: { backlog: { heldBack } }, replica: { log } } = this.session
-    if (heldBack.state === 'deferring') this.#round ??= heldBack.seqs()
-    const isCheckpoint = heldBack.from >= this.#checkpoint
-    if (isCheckpoint) this.#checkpoint = log.end
-    this.#checkpoints ??= new WeakMap()
-    this.#checkpoints.set(have, isCheckpoint)
+    if (heldBack.state === 'deferring') this.round ??= heldBack.seqs()
+    const isCheckpoint = heldBack.from >= this.checkpoint
+    if (isCheckpoint) this.checkpoint = log.end
+    this.checkpoints ??= new WeakMap()
+    this.checkpoints.set(have, isCheckpoint)
   }
 
   /** Call with the claim of a round. That is no checkpoint, because the last one may be younger than the round. */
   endRound(have: Have): void {
-    this.#round = null
-    this.#checkpoints?.set(have, false)
+    this.round = null
+    this.checkpoints?.set(have, false)
   }
 
   abandonRound(): void {
-    this.#round = null
+    this.round = null
   }
 
   /** Call when an author leaves the log. The peer will never acknowledge its changes. */
   forget(author: Author): void {
-    this.#round?.delete(author)
+    this.round?.delete(author)
   }
 
   /** Call at each claim that no held-back change restricts. */
   claimed(): void {
-    this.#round = null
-    this.#checkpoint = this.session.replica.log.end
+    this.round = null
+    this.checkpoint = this.session.replica.log.end
   }
 }

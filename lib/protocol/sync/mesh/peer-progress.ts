@@ -22,14 +22,14 @@ export class PeerProgress {
   advancedAt = 0
   /** Whether the peer's source has left one of them out, for example because it refused that change. */
   isSkipping = false
-  #awaited: Seqs | null = null
-  #lacked = 0
-  /** By entry of the peer's vector: the seq at which a long walk of `#receivedTo` has ended. */
-  readonly #walkedTo = new WeakMap<SeqSet, Seq>()
+  private awaited: Seqs | null = null
+  private lacked = 0
+  /** By entry of the peer's vector: the seq at which a long walk of `receivedTo` has ended. */
+  private readonly walkedTo = new WeakMap<SeqSet, Seq>()
 
   /** Call when a change is held back. It may lie below those that the peer has received. */
   held(seq: Seq, entry: SeqSet | undefined): void {
-    if (entry !== undefined && seq <= (this.#walkedTo.get(entry) ?? 0)) this.#walkedTo.delete(entry)
+    if (entry !== undefined && seq <= (this.walkedTo.get(entry) ?? 0)) this.walkedTo.delete(entry)
   }
 
   /**
@@ -39,7 +39,7 @@ export class PeerProgress {
   countReceivedGroups(groups: readonly Group[], peer: Peer, now: number): number {
     const found: Seqs = new Map()
     const receivedOf = (author: Author): Seq => {
-      const seq = found.get(author) ?? this.#receivedTo(author, peer.held(author))
+      const seq = found.get(author) ?? this.receivedTo(author, peer.held(author))
       found.set(author, seq)
       return seq
     }
@@ -53,9 +53,9 @@ export class PeerProgress {
       this.isSkipping ||= receivedOf(author) < Math.min(seq, held?.top ?? 0)
     }
     this.isSkipping &&= !this.isBehind(groups, peer, now)
-    if (this.#awaited !== null && (awaited !== this.#awaited || lacked < this.#lacked)) this.advancedAt = now
-    this.#awaited = awaited
-    this.#lacked = lacked
+    if (this.awaited !== null && (awaited !== this.awaited || lacked < this.lacked)) this.advancedAt = now
+    this.awaited = awaited
+    this.lacked = lacked
     return count < 0 ? groups.length : count
   }
 
@@ -66,9 +66,9 @@ export class PeerProgress {
   }
 
   /** Returns the seq up to which `held` has all live changes. Its gaps below that are superseded changes. */
-  #receivedTo({ series }: Author, held: SeqSet | undefined): Seq {
+  private receivedTo({ series }: Author, held: SeqSet | undefined): Seq {
     if (held === undefined) return 0
-    let received = Math.max(held.have, this.#walkedTo.get(held) ?? 0)
+    let received = Math.max(held.have, this.walkedTo.get(held) ?? 0)
     for (let walked = 1; received < held.top; walked += 1) {
       let next = Infinity
       series.after(received, ({ seq }) => {
@@ -78,7 +78,7 @@ export class PeerProgress {
       const [, to] = held.rangeUpTo(next)
       if (to <= received) break
       received = to
-      if (walked > repeatedRangesMax) this.#walkedTo.set(held, received)
+      if (walked > repeatedRangesMax) this.walkedTo.set(held, received)
     }
     return received
   }

@@ -35,68 +35,68 @@ export const slowBytesPerMs = 16
 export const harmlessBytes = 1_000
 
 export class QueueAllowance {
-  #queueMs = 0
-  #queuedAt = 0
-  #backoffMs = 0
+  private queueMs = 0
+  private queuedAt = 0
+  private backoffMs = 0
   /** When the peer was last seen to be behind. */
-  #behindAt = 0
+  private behindAt = 0
   /** When the copies were sent whose ping is not answered yet; `Infinity` if there are none. */
-  #copiedAt = Infinity
+  private copiedAt = Infinity
   /** When the peer's first vector since those copies arrived. Until then, it may just have been paused. */
-  #awakeAt = Infinity
+  private awakeAt = Infinity
 
   constructor(private readonly heartbeat: Heartbeat) {}
 
   /** Returns how much longer changes of this total size may wait. */
   msFor(bytes: number): number {
-    const backoffMs = this.#copiedAt < Infinity ? backoffMsMax : this.#backoffMs
-    return Math.min(this.#queueMs + backoffMs, bytes / slowBytesPerMs)
+    const backoffMs = this.copiedAt < Infinity ? backoffMsMax : this.backoffMs
+    return Math.min(this.queueMs + backoffMs, bytes / slowBytesPerMs)
   }
 
   /** Call when a first change begins to wait. Forgets what is no longer recent. */
   age(now: number): void {
-    if (now > this.#queuedAt + memoryMs) this.#queueMs = 0
-    if (now > this.#behindAt + memoryMs) this.#backoffMs = 0
+    if (now > this.queuedAt + memoryMs) this.queueMs = 0
+    if (now > this.behindAt + memoryMs) this.backoffMs = 0
   }
 
   /** Call when a change is held back. A few large ones form a queue before any acknowledgement shows it. */
   held(bytes: number, now: number): void {
-    this.#allow(bytes / slowBytesPerMs, now)
+    this.allow(bytes / slowBytesPerMs, now)
   }
 
   /** Call when changes were acknowledged `lateMs` later than on an empty line. */
   acknowledged(lateMs: number, now: number): void {
-    if (queueFactor * lateMs >= queueMsMax) this.#behindAt = now
+    if (queueFactor * lateMs >= queueMsMax) this.behindAt = now
     this.age(now)
-    this.#allow(queueFactor * lateMs, now)
+    this.allow(queueFactor * lateMs, now)
   }
 
   /** Call when copies are sent unasked. A ping behind them measures how long they occupy the line. */
   copied(bytes: number, now: number): void {
     if (bytes <= harmlessBytes) return
-    this.#copiedAt = now
-    this.#awakeAt = Infinity
+    this.copiedAt = now
+    this.awakeAt = Infinity
     this.heartbeat.ask(now + 1)
   }
 
   /** Call at each vector of the peer. */
   heard(now: number): void {
-    this.#awakeAt = Math.min(this.#awakeAt, now)
+    this.awakeAt = Math.min(this.awakeAt, now)
   }
 
   /** Call at each ping of the peer. */
   echoed(now: number): void {
     const { echoedTo, rttMinMs } = this.heartbeat
-    if (echoedTo <= Math.round(this.#copiedAt)) return
-    const occupiedMs = Math.max(0, now - Math.max(this.#copiedAt + rttMinMs, this.#awakeAt) - jitterMs)
-    this.#backoffMs = Math.min(this.#backoffMs + backoffFactor * occupiedMs, backoffMsMax)
-    this.#behindAt = now
-    this.#copiedAt = Infinity
+    if (echoedTo <= Math.round(this.copiedAt)) return
+    const occupiedMs = Math.max(0, now - Math.max(this.copiedAt + rttMinMs, this.awakeAt) - jitterMs)
+    this.backoffMs = Math.min(this.backoffMs + backoffFactor * occupiedMs, backoffMsMax)
+    this.behindAt = now
+    this.copiedAt = Infinity
   }
 
-  #allow(ms: number, now: number): void {
-    if (ms < this.#queueMs) return
-    this.#queueMs = Math.min(ms, queueMsMax)
-    this.#queuedAt = now
+  private allow(ms: number, now: number): void {
+    if (ms < this.queueMs) return
+    this.queueMs = Math.min(ms, queueMsMax)
+    this.queuedAt = now
   }
 }

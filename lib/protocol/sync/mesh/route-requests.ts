@@ -10,7 +10,7 @@ export class RouteRequests {
   readonly numbers = new LazyMap<Author, number>()
   /** Whether one of the numbers must not wait for `haveMs`. */
   isUrgent = false
-  #hasToldAsks = false
+  private hasToldAsks = false
 
   constructor(private readonly session: Session) {}
 
@@ -46,8 +46,8 @@ export class RouteRequests {
   /** A request to hold back defers the peer's full claim. But `close()` and missing events cannot wait for that. */
   private qualify(have: Have): void {
     const { sender, gapRequests } = this.session
-    if (!this.#hasToldAsks) have.asks = true
-    this.#hasToldAsks = true
+    if (!this.hasToldAsks) have.asks = true
+    this.hasToldAsks = true
     if (sender.isClosing || gapRequests?.isWaiting === true) have.urgent = true
   }
 }

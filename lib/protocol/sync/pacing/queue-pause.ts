@@ -27,21 +27,21 @@ export class QueuePause {
   probedAt = Infinity
   /** When an echo last arrived while the line had a queue. */
   queuedAt = -Infinity
-  #echoedAt = 0
-  #roundTripMs = 0
+  private echoedAt = 0
+  private roundTripMs = 0
   /** How late the last echo was, and how late the earliest one was since the queue last grew. */
-  #lateMs = 0
-  #lateMinMs = 0
+  private lateMs = 0
+  private lateMinMs = 0
   /** A pause is the lateness times this factor, which fades from 1 to 0. */
-  #factor = 0
+  private factor = 0
   /** The bytes of changes that were sent since the probe, less those received. */
-  #surplusBytes = 0
+  private surplusBytes = 0
   /** The peer's first acknowledgement since the probe, and since the surplus was last used up. */
-  #readingAt = Infinity
+  private readingAt = Infinity
 
   /** Whether the line has a queue. A probe must then follow each burst, unless one is unanswered. */
   get isActive(): boolean {
-    return this.#factor > 0
+    return this.factor > 0
   }
 
   get isProbing(): boolean {
@@ -51,30 +51,30 @@ export class QueuePause {
   /** Call when a probe is sent. `roundTripMs` is that of the empty line. */
   probed(at: number, roundTripMs: number): void {
     this.probedAt = at
-    this.#roundTripMs = roundTripMs
-    this.#surplusBytes = 0
-    this.#readingAt = Infinity
+    this.roundTripMs = roundTripMs
+    this.surplusBytes = 0
+    this.readingAt = Infinity
   }
 
   sent(bytes: number): void {
-    this.#surplusBytes += bytes
+    this.surplusBytes += bytes
   }
 
   received(bytes: number): void {
-    this.#surplusBytes -= bytes
-    if (this.#surplusBytes <= 0) this.#readingAt = Infinity
+    this.surplusBytes -= bytes
+    if (this.surplusBytes <= 0) this.readingAt = Infinity
   }
 
   acknowledged(now: number): void {
-    if (this.#surplusBytes > 0) this.#readingAt = Math.min(this.#readingAt, now)
+    if (this.surplusBytes > 0) this.readingAt = Math.min(this.readingAt, now)
   }
 
   /** Call after a burst, with the bytes that a pause could spare. Begins a pause if the line has a queue. */
   endBurst(bytes: number, now: number): void {
-    if (!this.isActive && now < this.#readingAt + queueMs) return
-    const lateMs = this.#lateMsAt(now)
-    if (this.#isGrowing(lateMs)) this.#factor = 1
-    this.until = now + Math.min(Math.max(lateMs, this.#lateMs) * this.#factor, bytes / slowBytesPerMs, pauseMsMax)
+    if (!this.isActive && now < this.readingAt + queueMs) return
+    const lateMs = this.lateMsAt(now)
+    if (this.isGrowing(lateMs)) this.factor = 1
+    this.until = now + Math.min(Math.max(lateMs, this.lateMs) * this.factor, bytes / slowBytesPerMs, pauseMsMax)
   }
 
   /** Lets the current pause end at `at`, or earlier. */
@@ -84,27 +84,27 @@ export class QueuePause {
 
   /** Call when the probe is answered. */
   echoed(now: number): void {
-    const lateMs = this.#lateMsAt(now)
+    const lateMs = this.lateMsAt(now)
     if (this.isActive) this.queuedAt = now
-    this.fade(now - this.#echoedAt)
-    if (this.isActive && this.#isGrowing(lateMs)) this.#factor = 1
-    this.#lateMs = lateMs
-    this.#lateMinMs = this.#factor === 1 ? lateMs : Math.min(this.#lateMinMs, lateMs)
-    this.#echoedAt = now
+    this.fade(now - this.echoedAt)
+    if (this.isActive && this.isGrowing(lateMs)) this.factor = 1
+    this.lateMs = lateMs
+    this.lateMinMs = this.factor === 1 ? lateMs : Math.min(this.lateMinMs, lateMs)
+    this.echoedAt = now
     this.probedAt = Infinity
     this.until = -Infinity
   }
 
   private fade(ms: number): void {
-    this.#factor = Math.max(0, this.#factor - Math.min(ms / fadeMs, 1 / fadeProbes))
+    this.factor = Math.max(0, this.factor - Math.min(ms / fadeMs, 1 / fadeProbes))
   }
 
-  #isGrowing(lateMs: number): boolean {
-    return lateMs > this.#lateMinMs + queueMs
+  private isGrowing(lateMs: number): boolean {
+    return lateMs > this.lateMinMs + queueMs
   }
 
   /** Returns how late the unanswered probe is; 0 if there is none. */
-  #lateMsAt(now: number): number {
-    return Math.max(0, now - this.probedAt - this.#roundTripMs)
+  private lateMsAt(now: number): number {
+    return Math.max(0, now - this.probedAt - this.roundTripMs)
   }
 }

@@ -58,20 +58,20 @@ export class SendPacer {
   /** Null until the first probe, which most sessions never send. */
   pause: QueuePause | null = null
   /** Null until a change waits for the current pause. */
-  #urgent: UrgentChanges | null = null
+  private urgent: UrgentChanges | null = null
   /** The time until the peer's first vector. Unlike a first ping, that vector waited behind no changes. */
-  #greetingMs: number | null = null
+  private greetingMs: number | null = null
   /** The size of the current burst, and of its changes whose cells were not sent recently. */
-  #burstBytes = 0
-  #newBytes = 0
+  private burstBytes = 0
+  private newBytes = 0
   /** The rows that were sent since the last probe, and since the one before; null while the line has no queue. */
-  #recent: { rows: Set<number>; earlierRows: ReadonlySet<number> } | null = null
-  /** The change whose acknowledgement is checked at `#checkAt`, and the bytes that were sent since. */
-  #sample: Sample | null = null
-  #checkAt = -Infinity
-  #uncheckedBytes = 0
+  private recent: { rows: Set<number>; earlierRows: ReadonlySet<number> } | null = null
+  /** The change whose acknowledgement is checked at `checkAt`, and the bytes that were sent since. */
+  private sample: Sample | null = null
+  private checkAt = -Infinity
+  private uncheckedBytes = 0
   /** The timestamp of the last probe that carried a checksum. */
-  #checksumAt = -Infinity
+  private checksumAt = -Infinity
 
   constructor(private readonly session: Session) {}
 
@@ -83,14 +83,14 @@ export class SendPacer {
   /** Call after each frame of changes. */
   sent(batch: Batch, endsBurst: boolean, now: number): void {
     const { pause } = this
-    this.#burstBytes += batch.bytes
+    this.burstBytes += batch.bytes
     pause?.sent(batch.bytes)
     this.noteCells(batch)
     if (!endsBurst) return
-    this.#uncheckedBytes += this.#burstBytes
-    if (pause !== null) this.#pace(pause, batch, now)
-    else if (now >= this.#checkAt) this.#checkSample(batch, now)
-    this.#burstBytes = this.#newBytes = 0
+    this.uncheckedBytes += this.burstBytes
+    if (pause !== null) this.pace(pause, batch, now)
+    else if (now >= this.checkAt) this.checkSample(batch, now)
+    this.burstBytes = this.newBytes = 0
   }
 
   /** Returns the probe that is due. */
@@ -98,7 +98,7 @@ export class SendPacer {
     const ping = this.session.heartbeat.ping(now, true)
     this.isProbeDue = false
     this.pause ??= new QueuePause()
-    this.#recent = { rows: new Set(), earlierRows: this.#recent?.rows ?? emptySet }
+    this.recent = { rows: new Set(), earlierRows: this.recent?.rows ?? emptySet }
     this.pause.probed(ping.t[0], this.roundTripMs)
     this.addChecksum(ping, now)
     return ping
@@ -106,8 +106,8 @@ export class SendPacer {
 
   /** Call whenever changes wait for a pause. Shortens the pause if they cannot wait that long. */
   shortenIfUrgent(now: number): void {
-    this.#urgent ??= new UrgentChanges(this.session)
-    this.pause?.endBy(now + this.#urgent.check())
+    this.urgent ??= new UrgentChanges(this.session)
+    this.pause?.endBy(now + this.urgent.check())
   }
 
   /**
@@ -123,7 +123,7 @@ export class SendPacer {
   /** Call at each vector of the peer. */
   heard(): void {
     const { heartbeat } = this.session
-    this.#greetingMs ??= heartbeat.heardAt - heartbeat.steadyAt
+    this.greetingMs ??= heartbeat.heardAt - heartbeat.steadyAt
     this.pause?.acknowledged(heartbeat.heardAt)
   }
 
@@ -148,10 +148,10 @@ export class SendPacer {
   echoed(now: number): boolean {
     const { pause } = this
     if (pause === null || this.session.heartbeat.echoedTo < pause.probedAt) return false
-    const hadChecksum = pause.probedAt === this.#checksumAt
-    if (!pause.isActive) this.#checkAt = now + trustMs
+    const hadChecksum = pause.probedAt === this.checksumAt
+    if (!pause.isActive) this.checkAt = now + trustMs
     pause.echoed(now)
-    if (!pause.isActive) this.#recent = null
+    if (!pause.isActive) this.recent = null
     return !hadChecksum
   }
 
@@ -161,44 +161,44 @@ export class SendPacer {
    */
   private addChecksum(probe: Ping, now: number): void {
     const { audit, sender: { barrier }, replica: { limits } } = this.session
-    if (now < this.#checksumAt + limits.pingMs) return
+    if (now < this.checksumAt + limits.pingMs) return
     const sum = audit.checksum(probe.t[0], barrier?.isLogWritten !== false, now)
     if (sum === undefined) return
     probe.g = sum
-    this.#checksumAt = probe.t[0]
+    this.checksumAt = probe.t[0]
   }
 
   /** An event may reuse the row of a dropped one, but never replaces it. */
   private noteCells(batch: Batch): void {
-    if (this.#recent === null) return
-    const { rows, earlierRows } = this.#recent
+    if (this.recent === null) return
+    const { rows, earlierRows } = this.recent
     for (const { kind, changes } of batch.groups) {
       for (const change of changes) {
         if (kind.isEvent === true || !(rows.has(change.row) || earlierRows.has(change.row)))
-          this.#newBytes += bytesOf(change, kind)
+          this.newBytes += bytesOf(change, kind)
         if (rows.size < recentRowsMax) rows.add(change.row)
       }
     }
   }
 
   /** Ends a burst of a session that has probed before. */
-  #pace(pause: QueuePause, batch: Batch, now: number): void {
+  private pace(pause: QueuePause, batch: Batch, now: number): void {
     if (pause.isActive) this.isProbeDue = !pause.isProbing
-    else if (!pause.isProbing && now >= this.#checkAt) this.#checkSample(batch, now)
-    pause.endBurst(this.#burstBytes - this.#newBytes, now)
-    this.#urgent = null
+    else if (!pause.isProbing && now >= this.checkAt) this.checkSample(batch, now)
+    pause.endBurst(this.burstBytes - this.newBytes, now)
+    this.urgent = null
   }
 
   /** Makes a probe due if the sample is overdue, and takes the next sample. */
-  #checkSample({ last }: Batch, now: number): void {
-    if (this.#uncheckedBytes <= packetBytes || last === null) return
+  private checkSample({ last }: Batch, now: number): void {
+    if (this.uncheckedBytes <= packetBytes || last === null) return
     const { log } = this.session.replica
     const overwrites = log.end - log.size - log.drops
     const isWary = this.pause !== null && now < this.pause.queuedAt + waryMs
-    this.isProbeDue = this.#sample !== null && this.needsProbe(this.#sample, overwrites)
-    this.#sample = { id: last.author.id, seq: last.top, overwrites }
-    this.#checkAt = now + this.roundTripMs + (isWary ? queueMs : lateMs)
-    this.#uncheckedBytes = 0
+    this.isProbeDue = this.sample !== null && this.needsProbe(this.sample, overwrites)
+    this.sample = { id: last.author.id, seq: last.top, overwrites }
+    this.checkAt = now + this.roundTripMs + (isWary ? queueMs : lateMs)
+    this.uncheckedBytes = 0
   }
 
   /** Whether the sample is unacknowledged, and a pause could spare changes. */
@@ -211,6 +211,6 @@ export class SendPacer {
   /** The round trip of the empty line. */
   private get roundTripMs(): number {
     const { rttMinMs, pulledAt, steadyAt } = this.session.heartbeat
-    return Math.min(rttMinMs, this.#greetingMs ?? Infinity, Math.max(roundTripMsMax, (pulledAt - steadyAt) * roundTripShare))
+    return Math.min(rttMinMs, this.greetingMs ?? Infinity, Math.max(roundTripMsMax, (pulledAt - steadyAt) * roundTripShare))
   }
 }

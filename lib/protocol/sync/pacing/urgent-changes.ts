@@ -17,9 +17,9 @@ const silenceMarginMs = 200
 
 export class UrgentChanges {
   /** The log positions between which the changes were checked during this pause. */
-  #from = Infinity
-  #to = 0
-  #hasWaitingEvent = false
+  private from = Infinity
+  private to = 0
+  private hasWaitingEvent = false
 
   constructor(private readonly session: Session) {}
 
@@ -29,18 +29,18 @@ export class UrgentChanges {
     // The peer has asked for changes, for example for missing events.
     if (!backlog.caughtUp) return 0
     // A release of held-back changes sets the cursor back.
-    if (backlog.cursor < this.#from) this.#to = backlog.cursor
+    if (backlog.cursor < this.from) this.to = backlog.cursor
     const clock = replica.clock()
     let waitMs = Infinity
-    log.arrivals.after(Math.max(this.#to, backlog.cursor), (change) => {
+    log.arrivals.after(Math.max(this.to, backlog.cursor), (change) => {
       if (change.from === number) return true
-      if (change.name.kind === eventKind) this.#hasWaitingEvent = true
+      if (change.name.kind === eventKind) this.hasWaitingEvent = true
       waitMs = Math.min(waitMs, this.waitMsOf(change, clock))
       return waitMs > 0
     })
-    this.#from = backlog.cursor
-    this.#to = log.end
-    if (!this.#hasWaitingEvent) return waitMs
+    this.from = backlog.cursor
+    this.to = log.end
+    if (!this.hasWaitingEvent) return waitMs
     // The peer's own events fill the buffer too, and can push a waiting event out.
     return this.isBufferTight() ? 0 : Math.min(waitMs, this.msUntilSilence())
   }

@@ -7,91 +7,91 @@
  */
 export class AckRequest {
   /** `queued`: the frame is built, and may still wait for the journal. */
-  #state: 'wanted' | 'queued' | 'sent' = 'sent'
+  private state: 'wanted' | 'queued' | 'sent' = 'sent'
   /** The timestamp of the ping behind the last request; 0 before the first. */
-  #pingAt = 0
+  private pingAt = 0
   /** Likewise for the first request, which follows the catch-up. */
-  #firstPingAt = Infinity
+  private firstPingAt = Infinity
   /** What this host had claimed when the last request was built. */
-  #queuedMoves = 0
+  private queuedMoves = 0
   /** The oldest request whose answer was not taken yet; null if there is none. */
-  #open: { pingAt: number; moves: number } | null = null
-  #isPlainWanted = false
+  private open: { pingAt: number; moves: number } | null = null
+  private isPlainWanted = false
   /** `log.moves` at the oldest plain request since the peer's last claim; null if there is none. */
-  #plainMoves: number | null = null
+  private plainMoves: number | null = null
 
   /** @param claimedMoves returns `log.moves` at this host's last claim */
   constructor(private readonly claimedMoves: () => number) {}
 
   /** Whether a request with a ping is still to be sent, or to be answered. */
   get isOpen(): boolean {
-    return this.#state !== 'sent' || this.#open !== null
+    return this.state !== 'sent' || this.open !== null
   }
 
   /** Whether a caller waits, and the request is not built yet. */
   get isWanted(): boolean {
-    return this.needsPing || this.#isPlainWanted
+    return this.needsPing || this.isPlainWanted
   }
 
   /** Whether such a caller needs more than a plain request. */
   get needsPing(): boolean {
-    return this.#state === 'wanted'
+    return this.state === 'wanted'
   }
 
   want(): void {
-    this.#state = 'wanted'
+    this.state = 'wanted'
   }
 
   wantPlain(): void {
-    this.#isPlainWanted = true
+    this.isPlainWanted = true
   }
 
   queuePlain(moves: number): void {
-    this.#isPlainWanted = false
-    this.#plainMoves ??= moves
+    this.isPlainWanted = false
+    this.plainMoves ??= moves
   }
 
   /** Call at each claim of the peer. Returns the `moves` of the plain request that it probably answers. */
   takePlainAnswer(): number | null {
-    const moves = this.#plainMoves
-    this.#plainMoves = null
+    const moves = this.plainMoves
+    this.plainMoves = null
     return moves
   }
 
   queue(): void {
-    this.#isPlainWanted = false
-    this.#state = 'queued'
-    this.#queuedMoves = this.claimedMoves()
+    this.isPlainWanted = false
+    this.state = 'queued'
+    this.queuedMoves = this.claimedMoves()
   }
 
   /** Notes that the request has left. A caller that came meanwhile needs another request. */
   send(pingAt: number): void {
-    this.#firstPingAt = Math.min(this.#firstPingAt, pingAt)
-    this.#open ??= { pingAt, moves: this.#queuedMoves }
+    this.firstPingAt = Math.min(this.firstPingAt, pingAt)
+    this.open ??= { pingAt, moves: this.queuedMoves }
     if (this.needsPing) return
-    this.#state = 'sent'
-    this.#pingAt = pingAt
+    this.state = 'sent'
+    this.pingAt = pingAt
   }
 
   /** Whether a claim that came after this echo answers the last request that was wanted. */
   isAnsweredBy(echoedTo: number): boolean {
-    return this.#state === 'sent' && echoedTo >= this.#pingAt
+    return this.state === 'sent' && echoedTo >= this.pingAt
   }
 
   /** If this echo answers a request, returns `log.moves` at the claim before it, but only once. */
   takeAnswer(echoedTo: number): number | null {
-    const open = this.#open
+    const open = this.open
     if (open === null || echoedTo < open.pingAt) return null
-    this.#open = null
+    this.open = null
     return open.moves
   }
 
   /** Lets the next request count as the first. */
   forgetFirst(): void {
-    this.#firstPingAt = Infinity
+    this.firstPingAt = Infinity
   }
 
   isFirstAnsweredBy(echoedTo: number): boolean {
-    return echoedTo >= this.#firstPingAt
+    return echoedTo >= this.firstPingAt
   }
 }

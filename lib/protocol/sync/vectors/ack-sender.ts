@@ -57,38 +57,38 @@ export class AckSender {
   /** Whether a `have` has carried `Sessions.awaiting`. */
   hasToldAwaiting = false
   /** Whether the peer waits for this host's vector, but needs no claim. */
-  #isAckDue = false
+  private isAckDue = false
   /** Whether the peer has sent an ask since the last `have`. */
-  #isAsked = false
-  readonly ackRequest = new AckRequest(() => this.#claimedMoves)
+  private isAsked = false
+  readonly ackRequest = new AckRequest(() => this.claimedMoves)
   readonly ackRetry: AckRetry = new AckRetry(this.session)
   readonly impliedClaim: ImpliedClaim = new ImpliedClaim(this.session)
   readonly partialClaims: PartialClaims = new PartialClaims(this.session)
   readonly receipts: Receipts = new Receipts(this.session)
   readonly sketch: Sketch<EntrySnapshot> = new Sketch(this.session, fewSymbols, (result) => this.applyComparison(result))
-  readonly #otherSources: OtherSources = new OtherSources(this.session)
-  readonly #gauge: GaugeSender = new GaugeSender(this.session)
+  private readonly otherSources: OtherSources = new OtherSources(this.session)
+  private readonly gauge: GaugeSender = new GaugeSender(this.session)
   /** Authors whose id was sent in this session, by number. Later messages of both ends name them only by that. */
   readonly introduced = new Map<number, Author>()
   readonly routeRequests: RouteRequests = new RouteRequests(this.session)
   /** The authors that the next `have` lists although their entries have not changed. */
-  readonly #restated = new LazySet<Author>()
+  private readonly restated = new LazySet<Author>()
   /** Whether the whole vector has still to be sent. */
-  #isFullVectorDue = false
+  private isFullVectorDue = false
   /** `log.moves` at the last `have`, and at the last claim. */
-  #reportedMoves = 0
-  #claimedMoves = 0
+  private reportedMoves = 0
+  private claimedMoves = 0
   /** `log.moves` at the last claim, or at the last `have` that claimed as much as it could. */
-  #claimedSomeMoves = 0
+  private claimedSomeMoves = 0
   /** `refusals.moves` at the last report of refusals. */
-  #refused = 0
+  private refused = 0
   /** When the last `have` was sent; `Infinity` until both hellos are known. */
-  #reportedAt = Infinity
+  private reportedAt = Infinity
   /** How many changes had been sent, and received, at the last `have`. */
-  #sent = 0
-  #received = 0
+  private sent = 0
+  private received = 0
   /** Whether a `have` has told the peer that this host waits (`isWaiting`). */
-  #hasToldWait = false
+  private hasToldWait = false
   private queue: EntrySnapshot[] = []
   private noted: Noted | null = null
 
@@ -99,18 +99,18 @@ export class AckSender {
    * as of `moves`. Otherwise `moves` is null, and the whole vector is sent, or its sketch.
    */
   start(moves: number | null): void {
-    this.#reportedAt = -Infinity
-    this.#isFullVectorDue = moves === null
-    this.#reportedMoves = this.#claimedMoves = this.#claimedSomeMoves = moves ?? 0
-    if (moves === null && this.session.hello.usesSketches) this.#beginSketch()
+    this.reportedAt = -Infinity
+    this.isFullVectorDue = moves === null
+    this.reportedMoves = this.claimedMoves = this.claimedSomeMoves = moves ?? 0
+    if (moves === null && this.session.hello.usesSketches) this.beginSketch()
   }
 
-  #beginSketch(): void {
+  private beginSketch(): void {
     const { own, cautions } = this.session.replica
     const entries: EntrySnapshot[] = []
-    for (const entry of this.#collectDue(0, Infinity)) {
+    for (const entry of this.collectDue(0, Infinity)) {
       if (cautions.sketchesOwn || entry.author.host !== own.host) entries.push(entry)
-      else this.#restated.add(entry.author)
+      else this.restated.add(entry.author)
     }
     this.sketch.begin(entries, ({ author, have, ranges }) => lineOf(author.id, have, ranges))
   }
@@ -133,7 +133,7 @@ export class AckSender {
     const { session, session: { peer } } = this
     if (peer === null) return
     for (const { author, have, ranges } of equal) peer.recordEntry({ key: author.id, have, dots: ranges })
-    for (const { author } of differing) this.#restated.add(author)
+    for (const { author } of differing) this.restated.add(author)
     if (!isEqual || session.serving) return
     session.sender.backlog.startFrom(peer.vector)
     session.serve(peer)
@@ -147,12 +147,12 @@ export class AckSender {
 
   /** Schedules a `have`, which claims only if nothing is held back. */
   oweAck(): void {
-    this.#isAckDue = true
+    this.isAckDue = true
   }
 
   /** Call at each ask. A host that sends no changes does not answer it, but must not keep a crowd's hub waiting. */
   noteAsk(): void {
-    this.#isAsked = true
+    this.isAsked = true
   }
 
   /** Discards the claim of the current full pass, and schedules a claim of the current vector. */
@@ -163,7 +163,7 @@ export class AckSender {
 
   /** Schedules an author's entry, and a claim, because the peer has begun to follow the author. */
   restate(author: Author): void {
-    this.#restated.add(author)
+    this.restated.add(author)
     this.reconsider()
   }
 
@@ -180,7 +180,7 @@ export class AckSender {
 
   /** Lets the next `have` acknowledge a change that is dropped before it was reported. */
   noteDropped(author: Author, seq: number): void {
-    if (author.movedAt > this.#reportedMoves) this.receipts.add(author, seq, 'kept')
+    if (author.movedAt > this.reportedMoves) this.receipts.add(author, seq, 'kept')
   }
 
   /** Call when an author leaves the log. */
@@ -193,12 +193,12 @@ export class AckSender {
 
   /** Whether changes have arrived since the last `have`. */
   get hasUnreported(): boolean {
-    return this.session.counts.changesIn > this.#received
+    return this.session.counts.changesIn > this.received
   }
 
   /** Whether a `have` must be sent before any changes. */
   get isUrgent(): boolean {
-    return this.#isFullVectorDue || this.routeRequests.isUrgent || this.queue.length > 0 || this.noted?.isOver === true
+    return this.isFullVectorDue || this.routeRequests.isUrgent || this.queue.length > 0 || this.noted?.isOver === true
   }
 
   /**
@@ -210,51 +210,51 @@ export class AckSender {
     const { refusals, sender, replica: { log } } = this.session
     if (this.sketch.isWaiting && !this.sketch.hasUnsent) return Infinity
     const owesClaim = sender.backlog.heldBack.state !== 'holding'
-    if (this.isUrgent || (drained ? owesClaim : !this.#hasToldWait && this.isWaiting())) return -Infinity
-    if (this.#isAckDue && sender.isServed) return -Infinity
-    const hasNews = log.moves > this.#reportedMoves && !(drained && this.impliedClaim.isImplied)
+    if (this.isUrgent || (drained ? owesClaim : !this.hasToldWait && this.isWaiting())) return -Infinity
+    if (this.isAckDue && sender.isServed) return -Infinity
+    const hasNews = log.moves > this.reportedMoves && !(drained && this.impliedClaim.isImplied)
     // Until the peer has a restated entry, it sends back what it gets of that author from other hosts.
-    const isOwed = this.routeRequests.numbers.size + this.#restated.size > 0 || this.receipts.isDue
-    const hasNotice = refusals.moves > this.#refused || isOwed
-    const isUnclaimed = this.#reportedMoves > (drained ? this.#claimedMoves : this.#claimedSomeMoves)
+    const isOwed = this.routeRequests.numbers.size + this.restated.size > 0 || this.receipts.isDue
+    const hasNotice = refusals.moves > this.refused || isOwed
+    const isUnclaimed = this.reportedMoves > (drained ? this.claimedMoves : this.claimedSomeMoves)
     const isDue = hasNews || hasNotice || (isUnclaimed && (drained || sender.isServed))
     if (!isDue) return Infinity
-    return this.ackRequest.isWanted ? this.#reportedAt : this.#collectUntil(hasNotice)
+    return this.ackRequest.isWanted ? this.reportedAt : this.collectUntil(hasNotice)
   }
 
   /** How much earlier a `have` may be sent if it follows changes, and so shares their system call. */
   get earlyMs(): number {
     const { counts, replica } = this.session
-    return counts.changesOut > this.#sent + changesMany ? replica.sessions.routes.haveMsOf(this.session) / 2 : 0
+    return counts.changesOut > this.sent + changesMany ? replica.sessions.routes.haveMsOf(this.session) / 2 : 0
   }
 
   /** Whether a `have` was due before the vector's latest change, and no change can make it due sooner. */
   get isScheduled(): boolean {
     const { log, events } = this.session.replica
-    return log.moves - 1 > this.#reportedMoves && events === null
+    return log.moves - 1 > this.reportedMoves && events === null
   }
 
   /** Returns until when acknowledgements are collected: usually for `haveMs`. */
-  #collectUntil(hasNotice: boolean): number {
+  private collectUntil(hasNotice: boolean): number {
     const { counts: { changesIn, changesOut }, sender: { backlog }, replica: { events, log, sessions } } = this.session
     const haveMs = sessions.routes.haveMsOf(this.session)
     const isHolding = backlog.heldBack.authors.size > 0
     const hasOtherRoute = isHolding || sessions.size > 1
-    if (hasOtherRoute && events !== null && log.moves > this.#reportedMoves + eventsMany) return this.#reportedAt
+    if (hasOtherRoute && events !== null && log.moves > this.reportedMoves + eventsMany) return this.reportedAt
     // On a busy link, a later `have` usually shares its system call with the next changes.
-    if (changesOut > this.#sent + changesMany) return this.#reportedAt + 2 * haveMs
+    if (changesOut > this.sent + changesMany) return this.reportedAt + 2 * haveMs
     // Most links of a mesh carry no changes. Prompt acknowledgements there would cost as much as
     // flooding. So a host acknowledges on all such links together, twice in `heldMs`.
-    const isSpare = isHolding && changesOut === this.#sent && changesIn === this.#received
-    const dueAt = this.#reportedAt + (!hasNotice && this.#canWaitInCrowd ? Math.max(haveMs, crowdHaveMs) : haveMs)
+    const isSpare = isHolding && changesOut === this.sent && changesIn === this.received
+    const dueAt = this.reportedAt + (!hasNotice && this.canWaitInCrowd ? Math.max(haveMs, crowdHaveMs) : haveMs)
     return isSpare ? Math.ceil(dueAt / (heldMs / 2)) * (heldMs / 2) : dueAt
   }
 
   /** Whether the peer has asked for fewer acknowledgements, and the next one holds up no caller, claim, route or event. */
-  get #canWaitInCrowd(): boolean {
+  private get canWaitInCrowd(): boolean {
     const { session, session: { peer, counts, replica } } = this
-    return peer?.greeting.features.has(crowdFeature) === true && session.synced && !this.#isAsked &&
-      counts.changesOut === this.#sent && !replica.sessions.routes.has(session) && !hasEvents(replica)
+    return peer?.greeting.features.has(crowdFeature) === true && session.synced && !this.isAsked &&
+      counts.changesOut === this.sent && !replica.sessions.routes.has(session) && !hasEvents(replica)
   }
 
   /**
@@ -263,35 +263,35 @@ export class AckSender {
    */
   nextHave(drained: boolean, now: number): Have | Have[] {
     const { sender, replica } = this.session
-    this.#reportedAt = now
+    this.reportedAt = now
     const sketched = this.sketch.takeUnsent()
-    if (sketched !== undefined) return { ...this.#have([]), ...sketched }
+    if (sketched !== undefined) return { ...this.have([]), ...sketched }
     // If everything is sent, the full claim below replaces the claim of the pass. The peer needs a
     // full claim to deliver events that arrived out of order.
-    if (!drained && this.noted?.isOver === true) return this.#claimNoted(this.noted)
-    if (!drained && this.partialClaims.isRoundOver) return this.#claimRound()
-    const claimsSome = !drained && sender.isServed && !this.#isFullVectorDue
-    if (this.queue.length === 0) this.queue = this.#collectDue(claimsSome ? this.#claimedSomeMoves : this.#reportedMoves)
-    const entries = this.queue.splice(0, this.#isFullVectorDue ? countFitting(this.queue, replica.limits) : entriesMax)
+    if (!drained && this.noted?.isOver === true) return this.claimNoted(this.noted)
+    if (!drained && this.partialClaims.isRoundOver) return this.claimRound()
+    const claimsSome = !drained && sender.isServed && !this.isFullVectorDue
+    if (this.queue.length === 0) this.queue = this.collectDue(claimsSome ? this.claimedSomeMoves : this.reportedMoves)
+    const entries = this.queue.splice(0, this.isFullVectorDue ? countFitting(this.queue, replica.limits) : entriesMax)
     if (claimsSome) {
-      this.#claimedSomeMoves = this.#reportedMoves
-      return this.#claimSome(entries)
+      this.claimedSomeMoves = this.reportedMoves
+      return this.claimSome(entries)
     }
-    const have = this.#have(entries)
+    const have = this.have(entries)
     if (this.queue.length > 0) {
-      if (this.#isFullVectorDue) have.o = true
+      if (this.isFullVectorDue) have.o = true
       return have
     }
-    this.#isFullVectorDue = false
+    this.isFullVectorDue = false
     if (!drained && this.isWaiting()) {
-      this.#hasToldWait = true
+      this.hasToldWait = true
       return { ...have, p: true, wait: true }
     }
-    if (!drained || this.#restated.size > 0) return have
+    if (!drained || this.restated.size > 0) return have
     // Only a full claim answers the peer's request. A full pass may have begun before the request.
     sender.backlog.heldBack.transition('claimed')
-    this.impliedClaim.claimed(this.#reportedMoves)
-    this.claim(this.#reportedMoves)
+    this.impliedClaim.claimed(this.reportedMoves)
+    this.claim(this.reportedMoves)
     have[this.session.withholds ? 'p' : 'y'] = true
     return have
   }
@@ -309,7 +309,7 @@ export class AckSender {
   /** Takes a snapshot of the vector, for the claim at the end of the full pass that begins now. */
   note(): void {
     const { log } = this.session.replica
-    this.noted = { entries: this.#entries(log.movedSince(this.#claimedMoves)), moves: log.moves, isOver: false }
+    this.noted = { entries: this.entries(log.movedSince(this.claimedMoves)), moves: log.moves, isOver: false }
   }
 
   /** Marks the end of the full pass, so that its snapshot can be claimed. */
@@ -326,7 +326,7 @@ export class AckSender {
   ask(ids: string[]): Ask {
     const { log } = this.session.replica
     const asked = ids.splice(0, entriesMax)
-    const ask = this.askAbove(this.#entries(asked.flatMap((id) => log.author(id) ?? [])))
+    const ask = this.askAbove(this.entries(asked.flatMap((id) => log.author(id) ?? [])))
     for (const id of asked) if (log.author(id) === undefined) ask.w[id] = 0
     return ask
   }
@@ -338,24 +338,24 @@ export class AckSender {
   }
 
   /** Returns the entries that have changed since `moves`, and those that a distance belongs to. */
-  #collectDue(moves: number, rangesEach = rangesMax): EntrySnapshot[] {
+  private collectDue(moves: number, rangesEach = rangesMax): EntrySnapshot[] {
     const { isJournaledOnly, peer, replica: { log, writer } } = this.session
     const { receipts, routeRequests: { numbers: distances } } = this
     const owed = receipts.takeOwed(moves)
-    const moved = distances.size + this.#restated.size + owed.length === 0
+    const moved = distances.size + this.restated.size + owed.length === 0
       ? (peer ?? log).movedSince(moves)
-      : new Set([...(peer ?? log).movedSince(moves), ...distances.keys(), ...this.#restated, ...owed])
-    if (this.#restated.size > 0) this.#restated.clear()
+      : new Set([...(peer ?? log).movedSince(moves), ...distances.keys(), ...this.restated, ...owed])
+    if (this.restated.size > 0) this.restated.clear()
     // While the journal cannot be written, report only what it has.
     const authors = isJournaledOnly ? [...moved].filter((author) => writer?.hasHeld(author)) : moved
-    this.#reportedMoves = log.moves
-    this.#isAckDue = false
+    this.reportedMoves = log.moves
+    this.isAckDue = false
     this.routeRequests.queued()
-    return this.#entries(authors, receipts, rangesEach)
+    return this.entries(authors, receipts, rangesEach)
   }
 
   /** Returns the current vector entries of these authors. `receipts` may extend them. */
-  #entries(authors: Iterable<Author>, receipts?: Receipts, rangesEach = rangesMax): EntrySnapshot[] {
+  private entries(authors: Iterable<Author>, receipts?: Receipts, rangesEach = rangesMax): EntrySnapshot[] {
     const { peer, replica } = this.session
     const entries: EntrySnapshot[] = []
     for (const author of authors) {
@@ -368,7 +368,7 @@ export class AckSender {
       // Otherwise the peer would resend those changes in every session, and over short connections
       // it would never reach the newer ones. The remaining ranges may have merged since, so their
       // number does not show whether some were forgotten.
-      const held = this.#isFullVectorDue ? author.withForgotten() : author.held
+      const held = this.isFullVectorDue ? author.withForgotten() : author.held
       const ranges = held.ranges(max)
       for (let at = 0; at === 0 || at < ranges.length; at += rangesEach)
         entries.push({ author, have: Math.min(held.have, max), ranges: ranges.slice(at, at + rangesEach) })
@@ -377,30 +377,30 @@ export class AckSender {
   }
 
   /** Claims the entries that held-back changes do not affect, and acknowledges the others. */
-  #claimSome(entries: EntrySnapshot[]): Have | Have[] {
+  private claimSome(entries: EntrySnapshot[]): Have | Have[] {
     const claimed = entries.filter(({ author }) => this.partialClaims.canClaim(author))
     const others = entries.filter((entry) => !claimed.includes(entry))
-    const have = this.#have(claimed.length === 0 ? others : claimed)
+    const have = this.have(claimed.length === 0 ? others : claimed)
     this.partialClaims.served(have)
     if (claimed.length === 0) return have
     have.y = 'these'
     // This is not the claim that the peer waits for.
     if (this.session.sender.backlog.heldBack.isClaimDue) have.o = true
-    return others.length === 0 ? have : [have, this.#have(others)]
+    return others.length === 0 ? have : [have, this.have(others)]
   }
 
-  #claimRound(): Have {
-    const have: Have = { ...this.#have([]), y: 'these' }
+  private claimRound(): Have {
+    const have: Have = { ...this.have([]), y: 'these' }
     this.partialClaims.endRound(have)
     this.hasClaimed = true
     return have
   }
 
-  #claimNoted({ entries, moves }: Noted): Have | Have[] {
+  private claimNoted({ entries, moves }: Noted): Have | Have[] {
     const next = entries.splice(0, entriesMax)
     if (entries.length === 0) this.noted = null
-    if (!this.session.sender.backlog.heldBack.isEmpty) return this.#claimSome(next)
-    const have = this.#have(next)
+    if (!this.session.sender.backlog.heldBack.isEmpty) return this.claimSome(next)
+    const have = this.have(next)
     if (entries.length === 0) this.claim(moves)
     have.y = 'these'
     return have
@@ -410,40 +410,40 @@ export class AckSender {
     this.noted = null
     this.hasClaimed = true
     this.partialClaims.claimed()
-    this.#claimedMoves = Math.max(this.#claimedMoves, moves)
-    this.#claimedSomeMoves = Math.max(this.#claimedSomeMoves, moves)
+    this.claimedMoves = Math.max(this.claimedMoves, moves)
+    this.claimedSomeMoves = Math.max(this.claimedSomeMoves, moves)
   }
 
-  #have(entries: EntrySnapshot[]): Have {
+  private have(entries: EntrySnapshot[]): Have {
     const { counts, refusals, hello, replica } = this.session
-    const vector = this.#vector(entries)
+    const vector = this.vector(entries)
     const have: Have = vector.d !== undefined && hello.canPackRanges() ? packVector(vector.a, vector.d) : vector
-    this.#received = counts.changesIn
-    this.#isAsked = false
-    if (counts.changesOut > 0) have.u = this.#sent = counts.changesOut
+    this.received = counts.changesIn
+    this.isAsked = false
+    if (counts.changesOut > 0) have.u = this.sent = counts.changesOut
     this.routeRequests.tell(have, entries)
-    if (refusals.moves > this.#refused) {
+    if (refusals.moves > this.refused) {
       have.r = Object.fromEntries(refusals.standing())
-      this.#refused = refusals.moves
+      this.refused = refusals.moves
     }
     if (replica.sessions.awaiting !== null) {
       have.awaiting = replica.sessions.awaiting
       this.hasToldAwaiting = true
     }
     this.receipts.tell(have)
-    this.#otherSources.tell(have)
+    this.otherSources.tell(have)
     replica.sessions.fastClocks.tell(have, this.session)
-    this.#gauge.tell(have)
+    this.gauge.tell(have)
     return have
   }
 
   /** Asks for all changes of these authors that the entries do not cover. */
   askAbove(entries: EntrySnapshot[]): Ask {
-    const { a: w, ...ranges } = this.#vector(entries)
+    const { a: w, ...ranges } = this.vector(entries)
     return { w, ...ranges }
   }
 
-  #vector(entries: EntrySnapshot[]): Pick<Have, 'a' | 'd'> {
+  private vector(entries: EntrySnapshot[]): Pick<Have, 'a' | 'd'> {
     const vector: Pick<Have, 'a' | 'd'> = { a: {} }
     let key: number | string = ''
     let last = 0

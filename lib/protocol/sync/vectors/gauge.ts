@@ -17,8 +17,8 @@ const stepMs = 30_000
 const stepShare = 0.01
 
 export class GaugeSender {
-  #toldAt = -Infinity
-  #toldBytes = 0
+  private toldAt = -Infinity
+  private toldBytes = 0
 
   constructor(private readonly session: Session) {}
 
@@ -29,10 +29,10 @@ export class GaugeSender {
     if (session.signed !== null || (!getsGauge && replica.lifetimes.size === 0)) return
     const { clock, quota: { bytes }, limits: { bytesMax } } = replica
     const now = Math.floor(clock())
-    const hasGrown = getsGauge && Math.abs(bytes - this.#toldBytes) >= stepShare * bytesMax
-    if (Math.abs(now - this.#toldAt) < stepMs && !hasGrown) return
-    this.#toldAt = now
-    this.#toldBytes = bytes
+    const hasGrown = getsGauge && Math.abs(bytes - this.toldBytes) >= stepShare * bytesMax
+    if (Math.abs(now - this.toldAt) < stepMs && !hasGrown) return
+    this.toldAt = now
+    this.toldBytes = bytes
     if (getsGauge) have.gauge = [now, Math.ceil(bytes), bytesMax]
     else have.now = now
   }

@@ -14,9 +14,9 @@ import { gaugeFeature } from './gauge.js'
 import type { Session } from '../session.js'
 
 export class ImpliedClaim {
-  /** `#unsentMoves` at the last claim of everything; null if the next claim is needed in any case. */
-  #unsentAtClaim: number | null = null
-  #receivedAtClaim = 0
+  /** `unsentMoves` at the last claim of everything; null if the next claim is needed in any case. */
+  private unsentAtClaim: number | null = null
+  private receivedAtClaim = 0
 
   constructor(private readonly session: Session) {}
 
@@ -24,24 +24,24 @@ export class ImpliedClaim {
   get isImplied(): boolean {
     const { counts, sender: { ackSender }, replica } = this.session
     // A change that was replaced before it was sent leaves a gap. One that was received needs its acknowledgement.
-    if (this.#unsentAtClaim !== this.#unsentMoves(replica.log.moves) || this.#receivedAtClaim !== counts.changesIn) return false
+    if (this.unsentAtClaim !== this.unsentMoves(replica.log.moves) || this.receivedAtClaim !== counts.changesIn) return false
     return !hasEvents(replica) && !ackSender.ackRequest.needsPing
   }
 
   /** Call at each claim of everything, with `log.moves` of its vector. */
   claimed(moves: number): void {
     const { session } = this
-    this.#unsentAtClaim = needsEveryClaim(session) || this.#isHindered ? null : this.#unsentMoves(moves)
-    this.#receivedAtClaim = session.counts.changesIn
+    this.unsentAtClaim = needsEveryClaim(session) || this.isHindered ? null : this.unsentMoves(moves)
+    this.receivedAtClaim = session.counts.changesIn
   }
 
   /** Call after each `have` of the peer. Only a claim can close a gap in its entries. */
   acknowledged(entries: readonly VectorEntry[]): void {
-    if (this.#isHindered || entries.some(({ dots }) => dots.length > 0)) this.#unsentAtClaim = null
+    if (this.isHindered || entries.some(({ dots }) => dots.length > 0)) this.unsentAtClaim = null
   }
 
   /** Whether a refusal or another obstacle would keep `AckRetry` from correcting a wrong guess. */
-  get #isHindered(): boolean {
+  private get isHindered(): boolean {
     return this.session.sender.ackSender.ackRetry.isHindered
   }
 
@@ -49,7 +49,7 @@ export class ImpliedClaim {
    * Stays the same as long as one change is sent for each move of the vector. A jump counts as a
    * move too, because a vector entry ends at a live change, and may never have stated the seqs between.
    */
-  #unsentMoves(moves: number): number {
+  private unsentMoves(moves: number): number {
     const { counts, replica: { log } } = this.session
     return moves + log.jumps - counts.changesOut
   }

@@ -39,11 +39,11 @@ type OwnList<Item> = {
 
 export class Sketch<Item> {
   /** Null unless the comparison is under way. */
-  #ours: OwnList<Item> | null = null
+  private ours: OwnList<Item> | null = null
   /** The peer's symbols so far, in base64. The first may come before this host begins. */
-  #theirSums = ''
-  #theirTally: number[] | undefined
-  readonly #unsent: Sketched[] = []
+  private theirSums = ''
+  private theirTally: number[] | undefined = undefined
+  private readonly unsent: Sketched[] = []
 
   constructor(
     private readonly session: Session,
@@ -58,36 +58,36 @@ export class Sketch<Item> {
   }
 
   get hasUnsent(): boolean {
-    return this.#unsent.length > 0
+    return this.unsent.length > 0
   }
 
   /** Whether this host has begun, and the peer has still to send symbols. */
   get isWaiting(): boolean {
-    return this.#ours !== null
+    return this.ours !== null
   }
 
   /** Schedules the first symbols. No two items may have the same line, or they would cancel out. */
   begin(items: readonly Item[], lineOf: (item: Item) => string): void {
     const hashes = hashesOf(items.map(lineOf), this.salt())
-    this.#ours = { items, hashes, tally: tallyOf(hashes), symbols: new Uint8Array(0) }
-    this.#extend(this.#ours)
-    this.#decide()
+    this.ours = { items, hashes, tally: tallyOf(hashes), symbols: new Uint8Array(0) }
+    this.extend(this.ours)
+    this.decide()
   }
 
   /** Returns the fields of the next message; undefined if there is none now. */
   takeUnsent(): Sketched | undefined {
-    return this.#unsent.shift()
+    return this.unsent.shift()
   }
 
   /** @throws GossipError `ERR_FRAME` for symbols that are cut or not due, or a wrong or missing tally. */
   receive({ sums, tally }: Sketched): void {
-    const dueDigits = this.size * symbolDigits - this.#theirSums.length
+    const dueDigits = this.size * symbolDigits - this.theirSums.length
     must(sums !== '' && sums.length % symbolDigits === 0 && sums.length <= dueDigits, 'sums')
     must(tally === undefined || tally.length === 1 + tallyBits, 'tally')
-    this.#theirSums += sums
-    this.#theirTally ??= tally
-    must(this.size < fewSymbols || this.#theirTally !== undefined, 'tally')
-    this.#decide()
+    this.theirSums += sums
+    this.theirTally ??= tally
+    must(this.size < fewSymbols || this.theirTally !== undefined, 'tally')
+    this.decide()
   }
 
   private salt(): string {
@@ -97,34 +97,34 @@ export class Sketch<Item> {
   }
 
   /** Computes `size` symbols, and schedules the new ones in messages that fit a frame. */
-  #extend(ours: OwnList<Item>): void {
+  private extend(ours: OwnList<Item>): void {
     const sentBytes = ours.symbols.length
     ours.symbols = symbolsOf(ours.hashes, this.size)
     const sums = toBase64(ours.symbols.subarray(sentBytes))
     const fitting = Math.floor(this.session.replica.limits.batchBytes / symbolDigits)
     const digits = symbolDigits * Math.max(fewSymbols, Math.min(messageSymbolsMax, fitting))
-    if (this.size === fewSymbols) this.#unsent.push({ sums, tally: ours.tally })
-    else for (let at = 0; at < sums.length; at += digits) this.#unsent.push({ sums: sums.slice(at, at + digits) })
+    if (this.size === fewSymbols) this.unsent.push({ sums, tally: ours.tally })
+    else for (let at = 0; at < sums.length; at += digits) this.unsent.push({ sums: sums.slice(at, at + digits) })
   }
 
   /** Ends the round, if both ends' symbols are complete. */
-  #decide(): void {
-    const ours = this.#ours
-    if (ours === null || this.#theirSums.length < this.size * symbolDigits) return
-    const found = peel(ours.symbols, fromBase64(this.#theirSums))
+  private decide(): void {
+    const ours = this.ours
+    if (ours === null || this.theirSums.length < this.size * symbolDigits) return
+    const found = peel(ours.symbols, fromBase64(this.theirSums))
     this.size = found === null ? this.nextSize(ours.tally) : 0
-    if (this.size > 0) this.#extend(ours)
-    else this.#finish(ours, found)
+    if (this.size > 0) this.extend(ours)
+    else this.finish(ours, found)
   }
 
   private nextSize(tally: readonly number[]): number {
-    return nextSize(this.size, tally, this.#theirTally ?? [])
+    return nextSize(this.size, tally, this.theirTally ?? [])
   }
 
   /** If both ends have given up, `found` is null, and all items count as differing. */
-  #finish({ items, hashes }: OwnList<Item>, found: Float64Array | null): void {
-    this.#ours = null
-    this.#theirSums = ''
+  private finish({ items, hashes }: OwnList<Item>, found: Float64Array | null): void {
+    this.ours = null
+    this.theirSums = ''
     const result: Compared<Item> = { equal: [], differing: [], isEqual: found?.length === 0 }
     items.forEach((item, i) => {
       if (found === null || isAmong(found, hashes, i)) result.differing.push(item)
