@@ -2,6 +2,7 @@
  * Tests which changes a session sends and when: shared frames, slow links, delays and pings.
  */
 import test from 'tape'
+import { JournalBarrier } from '../../../../lib/protocol/sync/journal-barrier.js'
 import { Batch } from '../../../../lib/protocol/sync/backlog/batch.js'
 import type { AckSender } from '../../../../lib/protocol/sync/vectors/ack-sender.js'
 import { Backlog } from '../../../../lib/protocol/sync/backlog/backlog.js'
@@ -232,7 +233,8 @@ test('drops a claim that waits for the journal when the peer sends a request mea
     hasHeld: () => true,
     overwritten: { note() {} },
     wake() {},
-    keepTrust() {}
+    keepTrust() {},
+    newBarrier: (): JournalBarrier => new JournalBarrier(journal as never, b.replica.log)
   }
   Object.assign(b.replica, { writer: journal })
   b.increment('x')

@@ -347,7 +347,8 @@ test('explain gives the reason that is nearest to delivery when a host has sever
 
 test('each reason has a test, and a row with its sentence in the docs', (t) => {
   const page = readFileSync(new URL('../../../../docs/operations/troubleshooting.md', import.meta.url), 'utf8')
-  const rows = [...page.slice(page.indexOf('# Reasons')).matchAll(/^\| `(\w+)` \| (.*?) \| .+ \|$/gm)].map((
+  const [section = ''] = page.slice(page.indexOf('# Reasons')).split('\n#')
+  const rows = [...section.matchAll(/^\| `(\w+)` \| (.*?) \| .+ \|$/gm)].map((
     [, why, sentence]
   ) => [why, sentence])
   t.deepEqual(rows, notSentReasons.map((why) => [why, notSentSentences[why]]))
