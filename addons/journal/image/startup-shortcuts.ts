@@ -21,6 +21,9 @@ type SortedScope = ScopePiece & { lists: Map<string, KeyChunk[]> }
 /** To find more changes than these would block for too long. A plain scan can pause. */
 const changesMax = 100_000
 
+/** So many changed names are quickly listed, even if the store has no others. */
+const fewNamesMax = 1_000
+
 export class StartupShortcuts {
   #scopes: SortedScope[] = []
   /** The rows of the names that have lost a cell in the journal's tail. */
@@ -52,7 +55,10 @@ export class StartupShortcuts {
   doubtfulNames(): Name[] | undefined {
     if (!this.isTidy) return undefined
     const { log } = this.replica
-    return heldNames(log, new Set([...this.#shrunk, ...this.#changedNames()]))
+    // To list a name costs far more than to visit it in a pass over all names.
+    const namesMax = Math.max(fewNamesMax, log.size / 16)
+    const changed = this.#changedNames(namesMax)
+    return changed.size > namesMax ? undefined : heldNames(log, new Set([...this.#shrunk, ...changed]))
   }
 
   /**
@@ -78,8 +84,8 @@ export class StartupShortcuts {
     return batchesOf(log, [...unsorted], prefix, offset)
   }
 
-  /** The rows of the names with a change that has arrived after the image, and of their twins. */
-  #changedNames(): Set<number> {
+  /** The rows of the names with a change that has arrived after the image, and of their twins. Stops above `max` rows. */
+  #changedNames(max = Infinity): Set<number> {
     const { log, log: { names } } = this.replica
     const rows = new Set<number>()
     log.arrivals.after(this.#cellCount, ({ row }) => {
@@ -87,7 +93,7 @@ export class StartupShortcuts {
       const twinRow = names.blocks[nameRow >> blockBits]?.twins?.[offsetOf(nameRow)] ?? noRow
       rows.add(nameRow)
       if (twinRow !== noRow) rows.add(twinRow)
-      return true
+      return rows.size <= max
     })
     return rows
   }

@@ -8,6 +8,7 @@ import type { ImageKeeperOptions } from '../../../../addons/journal/image/keeper
 import { heapAfterGc } from '../../../support/gc.js'
 import { slow } from '../../../support/slow.js'
 import { thrown } from '../../../support/thrown.js'
+import { workOf } from '../../../support/work.js'
 import { imageName, Machine } from './machine.js'
 
 function start(machine: Machine, options: Partial<StoreOptions> = {}, keeper: Partial<ImageKeeperOptions> = {}): Store {
@@ -318,6 +319,21 @@ test('a start from an image finds each of several thousand names, and those that
   const has = (prefix: string, length: number): boolean =>
     Array.from({ length }).every((_, i) => store.register(`${prefix}/${i}`).value === `${prefix} ${i}`)
   t.deepEqual([machine.isImaged, has('many', 3_100), has('more', 3_000)], [true, true, true])
+})
+
+test('does not list the changed names of a start when most names are newer than the image', slow, async (t) => {
+  const [shorter = 0, longer = 0] = await Promise.all([1_500, 4_500].map(async (count) => {
+    const { machine } = await killedHost()
+    const store = start(machine)
+    fill(store, count, 'tail')
+    await machine.run()
+    machine.kill()
+    const options = machine.open()
+    const restarted = createStore({ host: 'alpha', ...options })
+    t.deepEqual([machine.isImaged, valuesOf(restarted)], [true, valuesOf(store)])
+    return workOf(() => options.journal.image?.doubtfulNames())
+  }))
+  t.ok(shorter > 0 && longer < 1.5 * shorter, `${shorter} and ${longer} steps`)
 })
 
 test('overwritten values free their memory after a start from an image, and an emoji doubles no other value', slow, async (t) => {
