@@ -37,7 +37,8 @@ test('a start from an image leaves every field as a start without it does', slow
     t.deepEqual(faults, [], `seed ${seed} of ${toldOf(seeds)}`)
     for (const field of fields) compared.add(field)
   }
-  t.ok(compared.has('Quota.$unknownBytes') && compared.has('MemoryFootprints.$removals'), 'private fields are compared')
+  t.ok(compared.has('Quota.unknownBytes') && compared.has('MemoryFootprints.removals'), 'private fields are compared')
+  t.ok([...compared].some((field) => field.includes('.$')), 'also those with #')
 })
 
 const [unsigned, signed, alone] = [2, 1, 6]
@@ -54,7 +55,7 @@ const bugs: [name: string, seed: number, right: RegExp, wrong: string][] = [
   ['removals count as ordinary cells', signed, /seals === null \|\| !isRemoval\(/, 'seals === null || Boolean('],
   ['cells lose their place in a seal', signed, /\.places\.push\(seals\w*\.places\[row\]\)/, '.places.push(0)'],
   ['the state copy reads the bodies of the running host', 21, /\.frozen\.shareWith\(\w+\)/, '.frozen'],
-  ['no name is tidied', signed, /new Set\(\[\.\.\.this\.#shrunk, \.\.\.this\.#changedNames\(\)\]\)/, '[]'],
+  ['no name is tidied', signed, /new Set\(\[\.\.\.this\.#shrunk, \.\.\.changed\w*\]\)/, '[]'],
   ['a list keeps the rows of the tail out', unsigned, /\.unsorted, \.\.\.this\.#changedNames\(\)/, '.unsorted'],
   ['a list keeps the keys of hidden rows', signed, /hidden\w*\.size === 0 \|\| !/, 'true || !'],
   ['a list keeps the keys of rows in the future', 7, /naming\w*\.isOutdated\(last\w*\.keys/, 'false && $&']

@@ -52,25 +52,25 @@ const mayDiffer = {
     'CellBlock.arrivals',
     'RankIndex.blocks',
     'RankIndex.entries',
-    'RankIndex.$nextToClean',
-    'RankIndex.$skips',
-    'Seals.$restoredTo',
-    'UnconfirmedWrites.$earlier.arrival',
-    'ReturnedWrites.$replaced.arrival',
+    'RankIndex.nextToClean',
+    'RankIndex.skips',
+    'Seals.restoredTo',
+    'UnconfirmedWrites.earlier.arrival',
+    'ReturnedWrites.replaced.arrival',
     'JournalWriter.written.end',
-    'OverwrittenCells.$givenTo',
-    'Repeats.$origins',
+    'OverwrittenCells.givenTo',
+    'Repeats.origins',
     'Expiry.oldCellArrival'
   ],
-  'caches of the last lookup': ['Cells.$cached', 'Names.$cached', 'Names.$group', 'Names.$text', 'Names.$hash', 'Names.$row'],
+  'caches of the last lookup': ['Cells.cached', 'Names.cached', 'Names.group', 'Names.text', 'Names.hash', 'Names.row'],
   'the twins have different journals and clocks': ['JournalWriter.journal', 'VirtualClock'],
   'the reference gets no removals from before the image; the plain start checks the scrub': ['ErasureCounts', 'Scrubber'],
   'these count steps, and are compared only with their own earlier values': [
     'Quota.askMoves',
-    'Quota.$bytesUntilGrowth',
+    'Quota.bytesUntilGrowth',
     'ComparisonLimit.made'
   ],
-  'a cache that the search for superseded cells fills': ['IdentityShares.$shares.summary']
+  'a cache that the search for superseded cells fills': ['IdentityShares.shares.summary']
 }
 const skipped = new Set(Object.values(mayDiffer).flat())
 
