@@ -109,6 +109,8 @@ test(
     const pub = await createPub({ host: 'pub', journal: scratchFolder() })
     const url = await serveGroupsGuide(t, pub)
     const ann = await Browser.open(t, url)
+    // A reload should not cut off the page's start, which creates its databases.
+    await ann.shows('main > button', /./)
     await ann.run(`localStorage.setItem('token', '${await pub.issueToken('ann')}')`)
     await ann.reload()
     await ann.click('main > button')
