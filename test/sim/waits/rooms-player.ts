@@ -95,6 +95,8 @@ export class RoomsPlayer extends Player {
     const member = this.#on(at)
     member.isClosed = true
     if (how === 'close' || how === 'leave') await this.world.wait(member.host.close())
+    // A dead process must not hear that its connections have ended.
+    member.host.process.kill()
     for (const one of this.#connections.filter(({ from, to }) => from === member || to === member)) {
       one.wire.cut(how === 'power' ? 'none' : 'both')
     }
