@@ -57,8 +57,8 @@ export class Topics {
     const signals = `${name}#signals`
     this.#signals = this.#open(signals, Math.min(bufferMax, signalsMax), () => {})
     // The last server of a cluster has nobody to broadcast or say goodbye to, which must not fail its shutdown.
-    const isOwn = (topic: string): boolean => topic === name || topic === signals
-    node.core.attach({ close: () => node.core.gracefulClose?.overlook((change) => isOwn(topicOf(change.name.text))) })
+    const own = [name, signals]
+    node.core.attach({ close: () => node.core.gracefulClose?.overlook((change) => own.includes(topicOf(change.name.text)), own) })
   }
 
   close(): void {

@@ -275,3 +275,18 @@ withOddFailures('emits what was thrown, and goes on, when a listener of serverSi
   await world.run(200)
   t.deepEqual([errors.map((error) => error === value), b.log], [[true], ['b got last']])
 })
+
+test('reports no loss at the close when a peer has all writes of the store, but has missed volatile messages', async (t) => {
+  const { world, a, b, cut } = await pair()
+  cut()
+  await world.run(100)
+  for (let i = 0; i < 300; i += 1) a.emit(i, { ...to(), flags: { volatile: true } })
+  a.node.store.counter('calls').increment()
+  await world.run(100)
+  world.link(a.node, b.node)
+  await world.run(500)
+  const undelivered: string[] = []
+  a.node.store.on('undelivered', (hosts) => undelivered.push(...hosts))
+  await Promise.all([a.node.close(), world.run(5_000)])
+  t.deepEqual([undelivered, b.node.store.counter('calls').value], [[], 1])
+})
