@@ -57,6 +57,12 @@ test('needs a guard at the loopback when origins names a public site', (t) => {
   t.end()
 })
 
+test('needs no guard at the loopback when origins names a browser extension or a desktop app', (t) => {
+  for (const origins of ['chrome-extension://abcdef', 'app://.'])
+    t.equal(refusalAt('ws://127.0.0.1:0', { transports: { ws: ws({ origins }) } }), '', origins)
+  t.end()
+})
+
 test("goes by the address of the user's server, and closes one that begins to listen for everybody", (t) => {
   const listen = 'ws://127.0.0.1/gossip'
   t.match(refusalAt(listen, { transports: { ws: ws({ server: serverAt('0.0.0.0') }) } }), /ERR_OPTION.*0\.0\.0\.0:8080/)
