@@ -133,6 +133,17 @@ test('answers a second read with ERR_BUSY while the first is pending', (t) => {
   t.end()
 })
 
+test('yields no repeated add to a reader of new changes when the first add came before it', (t) => {
+  const { clock, store } = written()
+  store.set('tags').add('red')
+  const fresh = readAll(store.changes({ old: false, live: true }))
+  store.set('tags').add('red')
+  store.set('tags').add('blue')
+  clock.settle()
+  t.deepEqual(fresh.names, ['tags3'])
+  t.end()
+})
+
 test('ends live readers on close, and still yields stored changes afterwards', async (t) => {
   const { store } = written('a')
   const live = readAll(store.changes({ live: true }))
