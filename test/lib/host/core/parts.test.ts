@@ -12,7 +12,7 @@ import { set } from '../../../../lib/host/store/handles/set.js'
 import { register } from '../../../../lib/host/store/handles/register.js'
 import { createSmallStore } from '../../../../lib/host/store/create-small.js'
 import { Clock } from '../../../support/clock.js'
-import { codeOf, storeAt } from '../../../support/stores.js'
+import { codeOf, FakePeer, storeAt } from '../../../support/stores.js'
 import { rejected } from '../../../addons/journal/places.js'
 
 type Side = { store: Store; bus: Bus }
@@ -79,6 +79,19 @@ test('relays unknown kinds through a store without parts', (t) => {
   t.throws(() => small.use(set, 'tags'), /was not given the kind "set", and has only counter: pass it in/)
   t.throws(() => small.counter('large', bigint), /counts in integer, .*bigint.* part "values"/)
   t.throws(() => createBus({ gossip: small.core }), /a bus or a flood needs the part "events"/)
+  t.end()
+})
+
+test('ignores the message forget, and counts it as unknown, when a store lacks the part access', (t) => {
+  const afterForget = (parts: Parts): unknown => {
+    const clock = new Clock()
+    const store = createSmallStore({ host: 'small', time: clock, now: clock.date }, parts)
+    new FakePeer(store.createStream()).hello().say({ forget: [['hand~1', 1, 'name', '']], kept: [0, 0] })
+    clock.run(100)
+    return { unknown: store.statistics().unknown, isConnected: store.peers()[0]?.connected }
+  }
+  t.deepEqual(afterForget({}), { unknown: 1, isConnected: true })
+  t.deepEqual(afterForget({ access }), { unknown: 0, isConnected: true })
   t.end()
 })
 
