@@ -1,7 +1,7 @@
 /**
  * Implements a node: a store that listens, dials, reconnects and carries packets.
  *
- * `protocol/dial` decides about links without IO, and `links.ts` performs its actions. The API follows
+ * `addons/dial` decides about links without IO, and `links.ts` performs its actions. The API follows
  * the npm package `masterless`.
  *
  * To "keep" a host means to stay connected to it: the node dials it whenever it has no link.

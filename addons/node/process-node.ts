@@ -1,6 +1,6 @@
 /**
- * Extends a node for Node.js, so that it serves clients, erases replaced text from the rows of a
- * renewed journal, and the timeout error of `ready` says why a host cannot be reached.
+ * Extends a node for Node.js, so that it serves clients, and the timeout error of `ready` says why a
+ * host cannot be reached.
  */
 import type { AnyEvents, EventMap } from '../../lib/host/bus/bus.js'
 import { printable } from '../../lib/base/errors.js'

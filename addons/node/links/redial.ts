@@ -1,6 +1,6 @@
 /**
  * Keeps one link to one address, for a `RedialledLink` or for rooms. Dials again, with backoff,
- * whenever the link is lost. A `GossipNode` uses `protocol/dial` instead.
+ * whenever the link is lost. A `GossipNode` uses `addons/dial` instead.
  */
 import { DialPause } from '../../dial/dial-pause.js'
 import { withoutUserAndQuery } from '../../../lib/base/redact-address.js'

@@ -1,5 +1,5 @@
 /**
- * Queues a node's packets, in one bounded `Outbox` for each host.
+ * Queues a node's packets, in one bounded `PacketOutbox` for each host.
  */
 import { PacketOutbox, type PendingPacket } from './outbox.js'
 import { misuse } from '../../../lib/base/errors.js'
