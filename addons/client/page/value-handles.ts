@@ -270,10 +270,7 @@ export class Register<T = Json> extends Value<T | undefined> {
     return this.put(copyOf(value), options)
   }
 
-  /**
-   * Makes the value `undefined`, so that lists no longer have this entry. Throws like `write`. A
-   * value that another host wrote stays stored until a host deletes the register.
-   */
+  /** Makes the value `undefined`, so that lists no longer have this entry. Throws like `write`. */
   clear(): Reading<T | undefined> {
     return this.put(undefined)
   }

@@ -44,7 +44,7 @@ export class SetWatchers {
     const watched = this.#watched.get(text)
     if (watched === undefined) return false
     const [name, changes = { added: new Set<string>(), removed: new Set<string>() }] = [this.#live(text), this.#changes.get(text)]
-    // One add can revive an expired set with all its elements.
+    // An expired set is sent whole: `extend` revives all its elements, and an add starts it from empty.
     const isByElement = changes !== null && part !== clearPart && name !== undefined && watched.isLive
     watched.isLive = name !== undefined
     this.#changes.set(text, isByElement ? changes : null)
