@@ -304,8 +304,9 @@ class LevelJournal implements Journal {
     }
     for (const [key, value] of this.source?.entries() ?? []) {
       if (chunk.set(key, value).size < chunkEntries) continue
-      // Entries without a head would look damaged after a crash.
-      if (await readHead(this.db) === undefined) await this.#put([this.#head(false, this.#sumAtOpen && 0)], true)
+      // With a checksum, entries without a head would look damaged after a crash. A page has none, and must
+      // not read here: a read takes its lost lock again, and the next write would not fail.
+      if (sum !== undefined && await readHead(this.db) === undefined) await this.#put([this.#head(false, 0)], true)
       // LevelDB closes a full log without a sync, so the head's sync would not cover this batch.
       await this.#put(await takeChunk(), true)
     }

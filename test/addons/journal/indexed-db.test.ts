@@ -5,6 +5,7 @@
 import { setImmediate as turn } from 'node:timers/promises'
 import test from 'tape'
 import { openJournal, type PageJournal } from '../../../addons/journal/level/indexed-db.js'
+import { promiseOf } from '../../../lib/host/core/journal-closer.js'
 import type { Entry } from '../../../lib/protocol/persistence/journal.js'
 import { codeOf } from '../../support/thrown.js'
 import { defineGlobals, PageStorage } from './page-storage.js'
@@ -121,6 +122,28 @@ for (const hasOtherWritten of [false, true]) {
     t.deepEqual((await reloaded()).entries, { a: hasOtherWritten ? 'other' : 'last' })
   })
 }
+
+test('stores nothing more when another page wrote while a large rewrite was in the back/forward cache', async (t) => {
+  const storage = new PageStorage(t)
+  const window = new EventTarget()
+  defineGlobals(t, { addEventListener: window.addEventListener.bind(window) })
+  const journal = await opened()
+  await write(journal, [['a', 'first']])
+  const stored = storage.databases.get('pull-gossip app') as Map<string, unknown>
+  function* entries(): Generator<[string, string]> {
+    for (let i = 0; i < 1_000; i += 1) yield [`key ${i}`, 'first']
+    window.dispatchEvent(Object.assign(new Event('pagehide'), { persisted: true }))
+    stored.set('journal', String(stored.get('journal')).replace(/"stamp":"\w+/, '"stamp":"other'))
+    stored.set('journal!00000000!a', 'other')
+    storage.locks.clear() // Safari releases the locks of a cached page without a report.
+    window.dispatchEvent(new Event('pageshow'))
+    for (let i = 1_000; i < 2_000; i += 1) yield [`key ${i}`, 'first']
+  }
+  journal.source = { size: 2_000, entries }
+  t.equal(await rejected(promiseOf((done) => journal.rewrite(done))), 'ERR_LOCKED')
+  await rejected(close(journal))
+  t.equal((await reloaded()).entries['a'], 'other')
+})
 
 test('rejects with ERR_LOCKED after two seconds, and says who has the journal, when it stays open', async (t) => {
   const storage = new PageStorage(t)
