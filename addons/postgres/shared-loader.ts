@@ -58,7 +58,7 @@ export class SharedLoader implements RoomLoader, Sharing {
 
   load(name: string, options: RoomOptions): Promise<Load> {
     return this.#work.run([name], async () => {
-      // A load reads only followed identities, and a compaction drops the others in the end.
+      // A load reads only followed identities, so a graph would lack the follows of the others.
       if (options.signed?.hasGraph === true) throw unsupported('follow graph', "pass a list, or 'all', as follow")
       const journal = new RoomLogJournal(name, this.#context)
       const all = { ...coreOptionsOf(this.given, name, options), limits: limitsOf(options), journal }
