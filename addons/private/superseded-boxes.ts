@@ -34,7 +34,7 @@ export class SupersededBoxes {
 
   /** Call before a superseded change is dropped. */
   add(change: Change): void {
-    if (this.mayReturn() || this.#waiting.size === waitingMax) return
+    if (this.#isPointless || this.mayReturn() || this.#waiting.size === waitingMax) return
     const { author, seq, part, name: { kind, text } } = change
     this.#waiting.add({ author, seq, part, kind, text })
     this.#hasNews = true
@@ -69,6 +69,12 @@ export class SupersededBoxes {
     this.#hasCounted = true
     this.session.repeats.allowResend()
     return { forget, kept: this.count() }
+  }
+
+  /** Whether this session will name no box. A pub tells its time before it claims, and another member never does. */
+  get #isPointless(): boolean {
+    const { peer, sends } = this.session
+    return peer?.claimed === true && (!sends || this.gauge.now === null)
   }
 
   /** What an unconfirmed write supersedes comes back at a fork. */

@@ -5,6 +5,7 @@ import pull from 'pull-stream'
 import test from 'tape'
 import { link } from '../../../index.js'
 import { doneIn } from '../../support/clock.js'
+import { heapAfterGc } from '../../support/gc.js'
 import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'
 import { Club, type Tap, type Wired } from './groups.js'
@@ -39,6 +40,23 @@ test('replicates between two members without a pub', async (t) => {
   ann.counter('n').increment()
   club.clock.run(500)
   t.deepEqual([bob.counter('n').value, ann.coherent, bob.coherent], [1, true, true])
+})
+
+test('remembers no overwritten values when members connect without a pub', slow, async (t) => {
+  const club = await Club.open()
+  const [ann, bob] = [club.member('ann'), club.member('bob')]
+  for (let i = 0; i < 10; i += 1) link(ann, bob)
+  const heapAfter = (rounds: number): number => {
+    for (let round = 0; round < rounds; round += 1) {
+      for (let i = 0; i < 100; i += 1) (round % 2 === 0 ? ann : bob).register(`r${i}`).write(round)
+      club.clock.run(300)
+    }
+    return heapAfterGc()
+  }
+  const before = heapAfter(10)
+  const grownBytes = heapAfter(40) - before
+  t.ok(grownBytes < 2e6, `the heap has grown by ${grownBytes} bytes`)
+  t.equal(ann.register('r0').value, 39)
 })
 
 test('ends with a coded error, and loses nothing, when the secret or the ticket is wrong', async (t) => {
