@@ -271,7 +271,7 @@ testTogether('grants sets, expire and delete to a store, and not to a client, wh
 /** Returns a hub and its visitor in virtual time, and the hub's refusals. */
 function timedVisit(rights: Rights): { clock: Clock; hub: Store; visitor: Store; refusals: unknown[]; cut(): void } {
   const [clock, refusals] = [new Clock(), [] as unknown[]]
-  const hub = storeAt(clock, 'hub', { authorize: () => ({ server: false, ...rights }) }).on(
+  const hub = storeAt(clock, 'hub', { authorize: ({ host }) => host === 'other' || { server: false, ...rights } }).on(
     'refused',
     (one) => refusals.push(one)
   )
@@ -307,6 +307,25 @@ test('refuses nothing of a store that was away while its counter expired', (t) =
     join(hub.createStream(), visitor.createStream({ id: 'hub' }))
     clock.run(20_000)
     t.deepEqual([hub.counter('votes').value, refusals.length], [0, 0])
+  }
+  t.end()
+})
+
+test('refuses nothing of a store that returns to a counter which the hub has kept alive', (t) => {
+  for (const rights of [{ write: false }, { write: true, expire: true, relay: false }]) {
+    const { clock, hub, visitor, refusals, cut } = timedVisit(rights)
+    const other = storeAt(clock, 'other')
+    other.counter('hits').increment(10, { expire: clock.date() + 30_000 })
+    join(hub.createStream(), other.createStream())
+    clock.run(1_000)
+    cut()
+    for (let i = 0; i < 3; i += 1) {
+      clock.run(20_000)
+      hub.counter('hits').increment(1, { expire: clock.date() + 30_000 })
+    }
+    join(hub.createStream(), visitor.createStream({ id: 'hub' }))
+    clock.run(5_000)
+    t.deepEqual([visitor.counter('hits').value, refusals], [13, []])
   }
   t.end()
 })

@@ -299,9 +299,11 @@ export class Permit {
 
 /**
  * Whether a change adds nothing to the stored cells. It is then ignored instead of refused: a vector
- * ends at an author's last live change, so a peer that returns sends the dropped ones above that again.
+ * ends at an author's last live change, so a peer that returns sends the dropped ones above that again. It
+ * also sends all cells of a value that this host may have dropped (backlog/resends.ts).
  */
 function isNeedless({ log: { names }, nameRules }: Replica, { kind, author, seq, text, part, expire, body }: Incoming): boolean {
+  if (author.held.covers(seq)) return true
   // A set would have to be searched for each forbidden clear.
   const kept = nameRules.mergesAuthors && kind.kind !== 'set' ? kind.decode(body, part) : undefined
   if (kept === undefined) return false
