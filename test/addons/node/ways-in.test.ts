@@ -17,7 +17,7 @@ import { eventually } from '../../support/deadline.js'
 import { closeAtEnd, memberOf, next, nodeOf } from '../../support/nodes.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { slow } from '../../support/slow.js'
-import { join, storeAt } from '../../support/stores.js'
+import { FakePeer, join, storeAt } from '../../support/stores.js'
 
 type Visitor = Store | Client
 type Visit = { hub: Store; visitor: Visitor; node?: GossipNode; isRefused(): boolean }
@@ -292,6 +292,21 @@ test('judges only the new vote when a store starts an expired counter again, alo
   visitor.counter('votes').increment(2, { expire: clock.date() + 10_000 })
   clock.run(1_000)
   t.equal(hub.counter('votes').value, 0, 'the rule still binds that vote')
+  t.end()
+})
+
+test('refuses a restart of a counter when its quote would undo a reset', (t) => {
+  const { clock, hub, refusals } = timedVisit({ write: ({ name }) => name === 'mine', expire: true })
+  const expire = clock.date() + 60_000
+  const quoteOf = (seq: number, body: unknown): object => (
+    { s: [1, 'other~1'], k: '-counter', q: [seq], n: ['votes'], p: ['other~1'], c: [body], e: [expire] }
+  )
+  const count = { s: [1, 'other~1'], k: 'counter', q: [1], n: ['votes'], c: [100], e: [expire] }
+  new FakePeer(hub.createStream()).hello('other').say([count, quoteOf(2, [100, 0])])
+  clock.run(1_000)
+  new FakePeer(hub.createStream()).hello('stranger').say(quoteOf(3, [0, 0, { 'other~1': [0, 0], '': [0, 0] }]))
+  clock.run(1_000)
+  t.deepEqual([hub.counter('votes').value, refusals.length], [0, 1])
   t.end()
 })
 
