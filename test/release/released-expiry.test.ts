@@ -52,6 +52,28 @@ forEachRelease('sliding expiries beside hosts', (project, version) => {
     })
   }
 
+  test(`has all counts at ready() when a host was cut off while it asked hosts of ${version} for them`, async (t) => {
+    const { fleet, hub, ann, bob, count, totals } = await mixedMesh(t, project)
+    await count(hub, 1_000)
+    // Otherwise bob would forget the hub's author, and get all its changes again.
+    await fleet.use(hub, (store) => store.counter('lasting').increment())
+    await fleet.time.run(second)
+    const stores: Store[] = []
+    await fleet.use(bob, (store) => stores.push(store))
+    const counter = (stores[0] as Store).counter('hits')
+    await fleet.leave(bob, 'is cut off')
+    for (let i = 0; i < 4; i += 1) {
+      await fleet.time.run(40 * minute)
+      await count(ann, 1)
+    }
+    fleet.connect(bob)
+    for (let i = 0; i < 1_000 && counter.value === 0; i += 1) await fleet.time.run(1)
+    await fleet.leave(bob, 'is cut off')
+    t.equal(counter.value, 4, 'only the new counts have arrived')
+    fleet.connect(bob)
+    t.deepEqual(await totals(), [1_004, 1_004, 1_004])
+  })
+
   test(`gets ready while a host of ${version} keeps creating values with an expiry`, async (t) => {
     const { fleet, ann, bob, count } = await mixedMesh(t, project)
     await count(ann, 100)

@@ -4,39 +4,44 @@
  * Suppose that this host was away, and has dropped a counter that the others kept alive. Its vector still
  * covers the old counts, so a catch-up brings only the new ones. A newer peer sends such a value whole
  * (resends.ts). An older one does not, and no audit with it repairs that. It is known by not telling its time.
+ *
+ * No later catch-up has those changes again. So if a session ends before the answers, the next one repeats its requests.
  */
 import { isDeletable, markerKindOf } from '../../log/marker-names.js'
 import type { Frame } from '../../wire/message.js'
 import type { Session } from '../session.js'
 
 export class WholeValueRequests {
-  /** The kinds and names that this session has listed. */
-  private readonly listed = new Set<string>()
+  /** The values that this session has listed, by kind and name. */
+  private readonly listed = new Map<string, [kind: string, name: string]>()
   private readonly unsent: [kind: string, name: string][] = []
   /** The timestamp of the ping behind the last request. */
   private pingAt = 0
   /** Whether a claim has ended the catch-up. Requests for later names would never end beside a busy peer. */
   private isListComplete = false
 
-  constructor(private readonly session: Session) {}
-
   /** Call for a change with an expiry, which such a peer has sent before its first claim. */
   add(kind: string, text: string): void {
     const key = `${kind} ${text}`
     if (this.isListComplete || !isDeletable(kind) || this.listed.has(key)) return
-    this.listed.add(key)
+    this.listed.set(key, [kind, text])
     this.unsent.push([kind, text], [markerKindOf(kind), text])
-    this.session.wake()
   }
 
   /** Handles a claim, and returns whether it follows all the answers. */
-  claimed(): boolean {
+  claimed(echoedTo: number): boolean {
     this.isListComplete = true
-    return this.unsent.length === 0 && this.session.heartbeat.echoedTo >= this.pingAt
+    return this.unsent.length === 0 && echoedTo >= this.pingAt
   }
 
-  next(now: number): Frame | null {
-    const { heartbeat, repeats, replica: { limits } } = this.session
+  /** Returns the same requests for another session. */
+  again(): WholeValueRequests {
+    const requests = new WholeValueRequests()
+    for (const value of this.listed.values()) requests.add(...value)
+    return requests
+  }
+
+  next({ heartbeat, repeats, replica: { limits } }: Session, now: number): Frame | null {
     if (this.unsent.length === 0) return null
     // JSON may need six bytes for each byte of a name.
     const count = Math.min(limits.asksMax, Math.floor(limits.frameBytesMax / 8 / limits.nameBytesMax))
