@@ -3,7 +3,7 @@
  */
 import { Writable } from 'node:stream'
 import test from 'tape'
-import { createStore, link, type Store } from '../../index.js'
+import { createStore, link, type Numbers, type Store } from '../../index.js'
 import { openJournal } from '../../addons/entries/journal.js'
 import { budget, distinct, expiringCounter, expiringRegister, slidingWindow } from '../../addons/entries/kinds.js'
 import { Clock } from '../support/clock.js'
@@ -163,6 +163,49 @@ function playSeconds(project: Project, version: string): void {
   })
 }
 
+const halves: Numbers<number> = {
+  name: 'halves',
+  zero: 0,
+  add: (a, b) => a + b,
+  subtract: (a, b) => a - b,
+  compare: (a, b) => a - b,
+  encode: (n) => n,
+  decode: (json) => (typeof json === 'number' ? json : undefined)
+}
+
+function playNumbers(project: Project, version: string): void {
+  test(`stays coherent beside ${version} when several hosts reset a counter of their own number type`, async (t) => {
+    const old = await project.load<Main>('.')
+    const clock = new Clock()
+    const options = { time: clock, now: clock.date, numbers: [halves] }
+    const alpha = createStore({ host: 'alpha', ...options, expect: ['beta'] })
+    const [beta, writer] = ['beta', 'writer'].map((host) => old.createStore({ host, ...options })) as [Store, Store]
+    link(alpha, beta)
+    link(beta, writer)
+    for (const store of [alpha, beta]) {
+      writer.counter('days', halves).increment(1.5)
+      clock.run(1_000)
+      store.counter('days', halves).reset()
+      clock.run(1_000)
+    }
+    clock.run(120_000)
+    t.deepEqual([alpha.doubts(), beta.doubts()], [[], []])
+  })
+
+  test(`proves no register that a host of ${version} lacks when both know a further kind`, async (t) => {
+    const old = await project.load<Main>('.')
+    const clock = new Clock()
+    const options = { time: clock, now: clock.date, numbers: [halves] }
+    const alpha = createStore({ host: 'alpha', ...options }).on('refused', () => {})
+    alpha.register('title').write('x'.repeat(100))
+    link(alpha, old.createStore({ host: 'beta', ...options, limits: { bodyBytesMax: 50 } }).on('refused', () => {}))
+    clock.run(1_000)
+    const proofs = alpha.prove('title')
+    clock.run(1_000)
+    t.deepEqual((await proofs).map(({ equal }) => equal), [false])
+  })
+}
+
 forEachRelease('the newer kinds beside hosts', (project, version) => {
-  for (const play of [playKnown, playExpiring, playResets, playSeconds]) play(project, version)
+  for (const play of [playKnown, playExpiring, playResets, playSeconds, playNumbers]) play(project, version)
 })
