@@ -169,7 +169,7 @@ export class Permit {
   constructor(
     /** The peer's host name. */
     readonly host: string,
-    /** The writes of a client are checked in `client/server/client-writes.ts`. */
+    /** The writes of a client are checked in `addons/client/server/client-writes.ts`. */
     readonly rights: Rights,
     private readonly onServerName?: () => void,
     /** The user's own `read`. Unlike the one in `rights`, it may throw, and reports no error. */
