@@ -3,6 +3,7 @@
  * subscription. Whatever has ended, for any reason, leaves no listener on the signal.
  */
 import { misuse } from './errors.js'
+import { isObject } from './json.js'
 import { call, check, checkOptions, hasCalls, span, type Rule, type Rules } from './option-rules.js'
 import { ignore } from './pull.js'
 
@@ -92,7 +93,7 @@ export function subscribeUntil(
 ): () => void {
   check('a listener', call, listener ?? null)
   // As a callback, `subscribe` gets an index or a function here.
-  const signal = typeof options === 'object' ? signalIn(options, 'subscribe') : undefined
+  const signal = isObject(options) ? signalIn(options, 'subscribe') : undefined
   if (signal === undefined) return start(listener)
   if (signal.aborted) return ignore
   // Another listener of the signal may cause a change before ours has run.

@@ -258,6 +258,14 @@ test('calls no subscriber when an earlier listener of its signal writes', async 
   t.equal(calls.value, 2)
 })
 
+test('subscribes without options when the second argument is null', async (t) => {
+  await using store = storeWithWrite()
+  const [calls, seen] = [store.counter('calls'), [] as number[]]
+  Reflect.apply(calls.subscribe, calls, [() => seen.push(calls.value), null])
+  calls.increment()
+  t.deepEqual(seen, [2])
+})
+
 test('rejects a wait with an aborted signal even when it has nothing to wait for', async (t) => {
   await using store = createStore({ host })
   t.equal(await outcomeOf(store.settled({ signal: AbortSignal.abort(reason) })), reason)
