@@ -1,5 +1,6 @@
 /**
- * Makes a signed store follow a list, or the identities in reach, and holds the rule for dropping the others.
+ * Makes a signed store follow the identities in reach, and states the rule for dropping the others.
+ * stray-signing.ts has the code that a list of follows shares.
  *
  * A *stray* is an identity with stored cells that is not followed. The rule: **a host drops an
  * identity's cells only if its own identity blocks it, or at `prune`**. Until then a stray rests.
@@ -14,8 +15,8 @@
  * 5. When a stray returns, each peer sends all that it has of it, as after any follow. This host sends
  *    what the peer is not known to hold. More would count as repeats (protocol/signed/refetch-allowance.ts).
  * 6. A load walks the stored lists before it drops the blocked, and before any session begins.
- * 7. An import takes all identities but the blocked, because their lists may stand in later lines.
- * 8. A list may be out of date, so whoever is missing from it is a stray too. No start drops anybody.
+ * 7. Under a graph, an import takes all but the blocked, because their lists may stand in later lines.
+ * 8. A list may be out of date, so whoever is missing from it is a stray too. No start drops a stray.
  * 9. A stray may still delete. A session asks a peer that is a stray for its deletions
  *    (protocol/signed/deletion-sender.ts), and takes those of names in which the stray has cells. That
  *    is the exception to 3. It acknowledges none, so the stray's `settled` takes nothing for stored.
