@@ -47,6 +47,7 @@ type Scan = {
 }
 
 const ifOlder = 'If it has uncounted lines of this log, pipe it into count.'
+const oneFolder = 'Move them all into one folder, and overwrite none. If it is a backup, keep it elsewhere.'
 
 const noneMissed: Missed = { missed: [], startAtEnd: new Set(), doubts: [] }
 
@@ -91,16 +92,18 @@ async function lossOf(scan: Scan, current: TextFile, last: CountedFile): Promise
   for (const file of scan.rotated) if (await isSureCopy(file, last, current)) return []
   return [
     `${current.name} was counted up to byte ${offset}, but no readable file in its folder has that text now. ` +
-    'If it was rotated into another folder, move all its older files there. Unless that is a subfolder, ' +
+    'If it was rotated into another folder, move all its older files there, and overwrite none. Unless that is a subfolder, ' +
     'also put a symbolic link to it next to the log. If it was renamed, put it back. ' +
     'If it was edited or emptied, no exact count is possible.'
   ]
 }
 
-/** Names the older files that are new, but are not read: they are unreadable, or seem older than the last scan. */
-function unreadFiles(scan: Scan, { unreadable, times }: OpenedFiles, sinceMs: number, seen: readonly number[] | null): string[] {
-  const { counted, matches } = scan
-  const causes = [...unreadable].flatMap(([path, why]) => ((times.get(path) ?? 0) > sinceMs ? why : []))
+/** Names the older files that are new, but are not read: they are unreadable, lie elsewhere, or seem older than the last scan. */
+function unreadFiles(scan: Scan, files: OpenedFiles, sinceMs: number, seen: readonly number[] | null): string[] {
+  const [{ counted, matches }, { unreadable, strays, times }] = [scan, files]
+  const isNew = (path: string): boolean => (times.get(path) ?? 0) > sinceMs
+  const causes = [...unreadable].flatMap(([path, why]) => (isNew(path) ? why : []))
+  const elsewhere = isReadElsewhere(counted[0], matches) ? [] : strays.filter(isNew)
   // A counted file that has been compressed in another format explains one of them.
   const lostCount = counted.filter((one) => !matches.has(one) && (one.reader !== null || one.position.offset > 0)).length
   const matched = new Set([...matches.values()].map(({ path }) => path))
@@ -111,8 +114,14 @@ function unreadFiles(scan: Scan, { unreadable, times }: OpenedFiles, sinceMs: nu
   })
   return [
     ...causes.length > lostCount ? causes.map((why) => `an older file cannot be read: ${why}`) : [],
+    ...elsewhere.map((path) => `${path} is newer than the log's older files in another folder, and is not read. ${oneFolder}`),
     ...backdated.map(([path]) => `${basename(path)} is new, but is dated before the last run. ${ifOlder}`)
   ]
+}
+
+/** Whether a counted file has left the folders that are searched, but is still open. */
+function isReadElsewhere(one: CountedFile | undefined, matches: Matches): boolean {
+  return one?.reader?.isRewritten === false && !matches.has(one)
 }
 
 /** Fills `matches`. Returns whether a candidate for the newest file seems to be an old copy. */

@@ -18,6 +18,8 @@ export type OpenedFiles = {
   all: TextFile[]
   /** An error message for each older file that cannot be read, by its path. */
   unreadable: Map<string, string>
+  /** Files in a subfolder that is not read, which are newer than all other older files. */
+  strays: string[]
   /** The modification time of each file with an older file's name, opened or not, by its path. */
   times: Map<string, number>
 }
@@ -33,7 +35,7 @@ type Query = {
   sinceMs: number
 }
 
-type Listing = { current: string | null; files: [path: string, ino: number][]; times: Map<string, number> }
+type Listing = Pick<OpenedFiles, 'strays' | 'times'> & { current: string | null; files: [path: string, ino: number][] }
 
 const triesMax = 10
 
@@ -69,7 +71,14 @@ export async function openLogFiles(query: Query): Promise<OpenedFiles> {
     const all = opened.filter((file) => file !== null)
     if ((isSame && JSON.stringify(after.files) === JSON.stringify(listing.files)) || tries === triesMax) {
       const current = all.find(({ path }) => path === listing.current) ?? null
-      return { current, older: all.filter((file) => file !== current), all, unreadable, times: listing.times }
+      return {
+        current,
+        older: all.filter((file) => file !== current),
+        all,
+        unreadable,
+        strays: listing.strays,
+        times: listing.times
+      }
     }
     for (const file of all) await file.close()
   }
@@ -92,12 +101,19 @@ export function pathsIn(folder: string): string[] {
 
 /** Returns the only subfolder with older files of a log, as with logrotate's `olddir`. Null if such files lie next to the log. */
 export function subfolderOf(path: string): string | null {
-  const [base, paths] = [basename(path), pathsIn(dirname(path))]
-  const hasOlder = (all: string[]): boolean => all.some((one) => isRotated(basename(one), base))
-  if (hasOlder(paths)) return null
-  // Older files next to another log of that name are that log's.
-  const found = paths.filter((folder) => !existsSync(join(folder, base)) && hasOlder(pathsIn(folder)))
+  if (rotatedIn(dirname(path), basename(path)).length > 0) return null
+  const found = subfoldersOf(path)
   return found.length === 1 ? found[0] ?? null : null
+}
+
+/** The subfolders with older files of a log. Older files next to another log of that name are that log's. */
+function subfoldersOf(path: string): string[] {
+  const [base, folders] = [basename(path), pathsIn(dirname(path)).filter((one) => statsOrNull(one)?.isDirectory())]
+  return folders.filter((folder) => !existsSync(join(folder, base)) && rotatedIn(folder, base).length > 0)
+}
+
+function rotatedIn(folder: string, base: string): string[] {
+  return pathsIn(folder).filter((one) => isRotated(basename(one), base))
 }
 
 async function list({ path, isLink, before, inodes, sinceMs }: Query): Promise<Listing> {
@@ -122,7 +138,16 @@ async function list({ path, isLink, before, inodes, sinceMs }: Query): Promise<L
     seen.add(stats.ino)
     files.push([one, stats.ino])
   }
-  return { current, files, times }
+  const strays: string[] = []
+  // An archive has no newer files than the folder from which they came. A backup may have rounded times.
+  const newestMs = [...times.values()].reduce((a, b) => Math.max(a, b), 0) + 1
+  for (const one of subfoldersOf(target).flatMap((folder) => folders.has(folder) ? [] : rotatedIn(folder, base))) {
+    const stats = statsOrNull(one)
+    if (stats?.isFile() !== true || stats.mtimeMs <= newestMs) continue
+    strays.push(one)
+    times.set(one, stats.mtimeMs)
+  }
+  return { current, files, strays, times }
 }
 
 export function unpackedName(name: string): string {

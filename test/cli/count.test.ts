@@ -262,6 +262,33 @@ test('continues exactly when the files from before an olddir are moved there, as
   t.equal(await count(), '5 lines')
 })
 
+test('stops when an empty log is rotated into another folder than its older files', async (t) => {
+  await hosted(t, 'counting')
+  for (const [before, isMoved] of [['.', true], ['archive', true], ['.', false]] as const) {
+    const { folder, log, count, rotate } = copiedLog()
+    await rotate(100, join(folder, before, 'app.log.1'))
+    await count()
+    await rotate(4, join(folder, 'old', 'app.log.1'))
+    appendFileSync(log, lines(1))
+    t.match(await count(), /app\.log\.1 is newer .* Move them all into one folder/, before)
+    if (isMoved) renameSync(join(folder, before, 'app.log.1'), join(folder, 'old', 'app.log.2'))
+    else await count('--inexact')
+    t.equal(await count(), isMoved ? '5 lines' : '0 lines')
+  }
+})
+
+test('goes on when older files are archived in a subfolder', async (t) => {
+  await hosted(t, 'counting')
+  const { folder, log, count, rotate } = copiedLog()
+  await count()
+  await rotate(4, `${log}.1`)
+  cpSync(`${log}.1`, join(folder, 'archive', 'app.log.1'), { preserveTimestamps: true })
+  t.equal(await count(), '4 lines')
+  renameSync(`${log}.1`, join(folder, 'archive', 'app.log.2'))
+  await rotate(5, `${log}.1`)
+  t.equal(await count(), '5 lines')
+})
+
 test('counts no file of a subfolder again when a run has given that file up', async (t) => {
   await hosted(t, 'counting')
   const [{ folder, log, count, rotate }, archive] = [copiedLog(), scratchFolder()]
