@@ -11,7 +11,7 @@ import type { Plan } from './entry-parsers.js'
 import { FileReader } from './file-reader.js'
 import { statsOrNull } from './file-identity.js'
 import type { LogPath } from './input.js'
-import { matchFiles, type CountedFile, type MatchResult } from './match-files.js'
+import { isReadElsewhere, matchFiles, type CountedFile, type MatchResult } from './match-files.js'
 import { endOf, filePositionsOf, type FilePosition, type Position } from './position.js'
 import { olderFilesKey, openLogFiles, subfolderOf, type OpenedFiles } from './rotation.js'
 
@@ -121,7 +121,7 @@ export class LogFiles {
       if (result.mayBeRewriting && current !== null && this.unchangedMs(current.stats.size) < patienceMs) return false
       for (const doubt of result.doubts) this.plan.notes.refuse(doubt)
       await this.openReaders(counted, result, opened)
-      this.noteTimes(result, opened)
+      this.noteTimes(result, opened, counted.at(-1))
       return true
     } finally {
       const used = new Set(this.readers.map(({ file }) => file))
@@ -143,14 +143,19 @@ export class LogFiles {
     await Promise.all(this.readers.map((reader) => reader.close()))
   }
 
-  private noteTimes({ sinceMs, doubts }: MatchResult, { current, times }: OpenedFiles): void {
+  private noteTimes(
+    { sinceMs, doubts, matches }: MatchResult,
+    { current, times }: OpenedFiles,
+    last: CountedFile | undefined
+  ): void {
     const [currentMs, olderMs] = [current?.stats.mtimeMs ?? 0, [...times.values()].sort((a, b) => b - a)]
     this.shrunk = null
     this.subfolder = subfolderOf(this.target ?? this.input.path)
     // Older files that exist at the first run are not counted.
     this.sinceMs ??= sinceMs ?? Math.max(olderMs[0] ?? 0, currentMs)
-    // A counted file that was given up must not count again when it turns up.
-    this.newestMs = Math.max(olderMs[0] ?? 0, this.sinceMs, doubts.length > 0 ? currentMs : 0)
+    // A counted file that is out of sight must not count again when it turns up. Version 0.18.0 kept no trace of such files.
+    const mayTurnUp = doubts.length > 0 || isReadElsewhere(last, matches) || this.seen === null
+    this.newestMs = Math.max(olderMs[0] ?? 0, this.sinceMs, mayTurnUp ? currentMs : 0)
     this.seen = [currentMs, ...olderMs.slice(0, markedFilesMax)].map((ms) => Math.floor(ms / 1_000))
   }
 

@@ -120,7 +120,7 @@ function unreadFiles(scan: Scan, files: OpenedFiles, sinceMs: number, seen: read
 }
 
 /** Whether a counted file has left the folders that are searched, but is still open. */
-function isReadElsewhere(one: CountedFile | undefined, matches: Matches): boolean {
+export function isReadElsewhere(one: CountedFile | undefined, matches: Matches): boolean {
   return one?.reader?.isRewritten === false && !matches.has(one)
 }
 

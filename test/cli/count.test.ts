@@ -305,6 +305,42 @@ test('counts no file of a subfolder again when a run has given that file up', as
   await holds(t, 'counting', '/counters/lines', 9)
 })
 
+test('counts no file again when the folder into which a followed log was rotated is linked later', async (t) => {
+  await hosted(t, 'counting')
+  const [{ folder, log, count, rotate }, archive] = [copiedLog(), scratchFolder()]
+  const { follower, counts } = await followingInSteps(t, log)
+  for (const n of [1, 2, 3]) {
+    await untilLaterThan(log)
+    if (n > 1) renameSync(log, join(archive, `app.log.${n}`))
+    appendFileSync(log, lines(2))
+    await counts(2 * n)
+  }
+  follower.kill('SIGKILL')
+  await once(follower, 'exit')
+  await count('--name', 'n')
+  symlinkSync(archive, join(folder, 'old'), 'junction')
+  await rotate(4, join(archive, 'app.log.4'))
+  await count('--name', 'n', '--inexact')
+  await holds(t, 'counting', '/counters/n', 10)
+})
+
+test('counts no file again when the folder into which 0.18.0 saw a log rotate is linked later', async (t) => {
+  await hosted(t, 'counting')
+  const [{ folder, log, count, rotate }, archive] = [copiedLog(), scratchFolder()]
+  await rotate(100, join(archive, 'app.log.1'))
+  appendFileSync(log, lines(2))
+  await count()
+  const row = JSON.parse(await says(t, ['names', 'position/', '--json', '--host', 'counting'])) as { name: string; value: string }
+  // That version stored no `seen`, and its `since` stayed at the time of its first run.
+  const position = JSON.stringify({ ...JSON.parse(row.value) as object, seen: undefined, since: 1 })
+  await says(t, ['register', 'set', row.name, position, '--host', 'counting'])
+  await count()
+  symlinkSync(archive, join(folder, 'old'), 'junction')
+  await rotate(4, join(archive, 'app.log.2'))
+  await count('--inexact')
+  await holds(t, 'counting', '/counters/lines', 6)
+})
+
 test('counts the copy of a log that was empty when something shows that app.1.log is no other log', async (t) => {
   await hosted(t, 'counting')
   const { folder, log, count, rotate } = copiedLog()
