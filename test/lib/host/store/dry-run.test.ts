@@ -121,3 +121,15 @@ test('replaces a full set in one batch, and keeps the old state when a write is 
   t.deepEqual([set.values(), store.names(), changes], [['e', 'f', 'g'], [{ kind: 'set', name: 's' }], []])
   t.end()
 })
+
+test('makes no write of a batch when the reset of an expired counter takes the space of a later write', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { expireDefault: 1_000, limits: { cellsMax: 2 } })
+  store.counter('old').increment(50)
+  clock.run(2_000)
+  const code = thrown(() => together(store, () => {
+    for (const name of ['old', 'new']) store.counter(name).increment()
+  }))
+  t.deepEqual([code, store.counter('old').value, store.statistics().cells], ['ERR_FULL', 0, 1])
+  t.end()
+})
