@@ -110,7 +110,7 @@ function unreadFiles(scan: Scan, files: OpenedFiles, sinceMs: number, seen: read
   const oldest = seen === null ? Infinity : seen[markedFilesMax] ?? -Infinity
   const backdated = [...times].filter(([path, ms]) => {
     const second = Math.floor(ms / 1_000)
-    return ms <= sinceMs && second > oldest && seen?.includes(second) === false && !matched.has(path)
+    return ms <= sinceMs && second > oldest && seen?.includes(second) === false && !matched.has(path) && !strays.includes(path)
   })
   return [
     ...causes.length > lostCount ? causes.map((why) => `an older file cannot be read: ${why}`) : [],

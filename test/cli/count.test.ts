@@ -289,6 +289,18 @@ test('goes on when older files are archived in a subfolder', async (t) => {
   t.equal(await count(), '5 lines')
 })
 
+test('goes on when the last older file of an empty log is moved into one of several archives', async (t) => {
+  await hosted(t, 'counting')
+  const { folder, log, count, rotate } = copiedLog()
+  const oldest = join(folder, 'january', 'app.log.3')
+  for (const copy of [oldest, join(folder, 'february', 'app.log.2'), `${log}.1`]) await rotate(100, copy)
+  utimesSync(oldest, 1_000, 1_000)
+  await count()
+  renameSync(`${log}.1`, join(folder, 'february', 'app.log.1'))
+  appendFileSync(log, lines(1))
+  t.equal(await count(), '1 lines')
+})
+
 test('counts no file of a subfolder again when a run has given that file up', async (t) => {
   await hosted(t, 'counting')
   const [{ folder, log, count, rotate }, archive] = [copiedLog(), scratchFolder()]
