@@ -12,7 +12,7 @@ import type { FileReader } from './file-reader.js'
 import { statsOrNull } from './file-identity.js'
 import { hasFingerprint, hasInode, mayBeRewriting, sharedStepOf, type FilePosition } from './position.js'
 import { isAlike, isOlder, unpackedName, type OpenedFiles } from './rotation.js'
-import { windowBytes, type TextFile } from './text-file.js'
+import { TextFile, windowBytes } from './text-file.js'
 
 /** A file that was counted before. It has a reader while this process keeps it open. */
 export type CountedFile = { position: FilePosition; reader: FileReader | null }
@@ -79,7 +79,7 @@ export async function matchFiles(
   return {
     matches,
     ...found,
-    doubts: [...await lossOf(scan, current, last), ...found.doubts, ...unreadFiles(scan, files, since, seen)],
+    doubts: [...await lossOf(scan, current, last), ...found.doubts, ...await unreadFiles(scan, files, since, seen)],
     mayBeRewriting: isGone && await mayBeRewriting(current, last.position),
     sinceMs: Number.isFinite(since) ? since : null
   }
@@ -99,11 +99,14 @@ async function lossOf(scan: Scan, current: TextFile, last: CountedFile): Promise
 }
 
 /** Names the older files that are new, but are not read: they are unreadable, lie elsewhere, or seem older than the last scan. */
-function unreadFiles(scan: Scan, files: OpenedFiles, sinceMs: number, seen: readonly number[] | null): string[] {
+async function unreadFiles(scan: Scan, files: OpenedFiles, sinceMs: number, seen: readonly number[] | null): Promise<string[]> {
   const [{ counted, matches }, { unreadable, strays, times }] = [scan, files]
   const isNew = (path: string): boolean => (times.get(path) ?? 0) > sinceMs
   const causes = [...unreadable].flatMap(([path, why]) => (isNew(path) ? why : []))
-  const elsewhere = isReadElsewhere(counted[0], matches) ? [] : strays.filter(isNew)
+  const elsewhere: string[] = []
+  for (const path of isReadElsewhere(counted[0], matches) ? [] : strays.filter(isNew)) {
+    if (!await isBackup(path, files.all).catch(() => false)) elsewhere.push(path)
+  }
   // A counted file that has been compressed in another format explains one of them.
   const lostCount = counted.filter((one) => !matches.has(one) && (one.reader !== null || one.position.offset > 0)).length
   const matched = new Set([...matches.values()].map(({ path }) => path))
@@ -117,6 +120,16 @@ function unreadFiles(scan: Scan, files: OpenedFiles, sinceMs: number, seen: read
     ...elsewhere.map((path) => `${path} is newer than the log's older files in another folder, and is not read. ${oneFolder}`),
     ...backdated.map(([path]) => `${basename(path)} is new, but is dated before the last run. ${ifOlder}`)
   ]
+}
+
+/** Whether one of `files` has all the text of the file at `path`. Throws if a file cannot be read. */
+async function isBackup(path: string, files: readonly TextFile[]): Promise<boolean> {
+  const file = await TextFile.open(path)
+  try {
+    return await isPrefixOfAny(file, files)
+  } finally {
+    await file.close()
+  }
 }
 
 /** Whether a counted file has left the folders that are searched, but is still open. */

@@ -301,6 +301,27 @@ test('goes on when the last older file of an empty log is moved into one of seve
   t.equal(await count(), '1 lines')
 })
 
+test('goes on when a subfolder gets a newer backup of a rotated file, but not when that has other lines', async (t) => {
+  await hosted(t, 'counting')
+  const { folder, log, count, rotate } = copiedLog()
+  const backup = join(folder, 'backup', 'app.log.1.gz')
+  mkdirSync(dirname(backup))
+  await count()
+  await rotate(4, `${log}.1`)
+  const text = readFileSync(`${log}.1`, 'utf8')
+  const backUp = (bytes: Buffer): void => {
+    writeFileSync(backup, bytes)
+    const later = new Date(statSync(`${log}.1`).mtimeMs + 10)
+    utimesSync(backup, later, later)
+  }
+  for (const bytes of [gzipSync(text + lines(1)), gzipSync(text).subarray(0, 12)]) {
+    backUp(bytes)
+    t.match(await count(), /app\.log\.1\.gz is newer/)
+  }
+  backUp(gzipSync(text))
+  t.equal(await count(), '4 lines')
+})
+
 test('counts no file of a subfolder again when a run has given that file up', async (t) => {
   await hosted(t, 'counting')
   const [{ folder, log, count, rotate }, archive] = [copiedLog(), scratchFolder()]
