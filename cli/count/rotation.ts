@@ -138,16 +138,20 @@ async function list({ path, isLink, before, inodes, sinceMs }: Query): Promise<L
     seen.add(stats.ino)
     files.push([one, stats.ino])
   }
-  const strays: string[] = []
-  // An archive has no newer files than the folder from which they came. A backup may have rounded times.
-  const newestMs = [...times.values()].reduce((a, b) => Math.max(a, b), 0) + 1
-  for (const one of subfoldersOf(target).flatMap((folder) => folders.has(folder) ? [] : rotatedIn(folder, base))) {
-    const stats = statsOrNull(one)
-    if (stats?.isFile() !== true || stats.mtimeMs <= newestMs) continue
-    strays.push(one)
-    times.set(one, stats.mtimeMs)
+  const strays = newerFilesIn(subfoldersOf(target).filter((folder) => !folders.has(folder)), base, [...times.values()])
+  return { current, files, strays: [...strays.keys()], times: new Map([...times, ...strays]) }
+}
+
+/** The rotated files that are newer than all of `times`, with their own times. An archive has no such files. */
+function newerFilesIn(folders: readonly string[], base: string, times: readonly number[]): Map<string, number> {
+  // A backup may have rounded times.
+  const newestMs = times.reduce((a, b) => Math.max(a, b), 0) + 1
+  const found = new Map<string, number>()
+  for (const path of folders.flatMap((folder) => rotatedIn(folder, base))) {
+    const stats = statsOrNull(path)
+    if (stats?.isFile() === true && stats.mtimeMs > newestMs) found.set(path, stats.mtimeMs)
   }
-  return { current, files, strays, times }
+  return found
 }
 
 export function unpackedName(name: string): string {
