@@ -310,6 +310,21 @@ test('refuses a restart of a counter when its quote would undo a reset', (t) => 
   t.end()
 })
 
+test('refuses a restart of a counter when its quote would replace one that a fork has split', (t) => {
+  const { clock, hub, refusals } = timedVisit({ write: ({ name }) => name === 'mine', expire: true })
+  const about = { n: ['votes'], e: [clock.date() + 60_000] }
+  const quoteOf = (seq: number, more: object): object => (
+    { ...about, s: [1, 'other~1'], k: '-counter', q: [seq], p: ['other~1'], c: [[100, 0, more]] }
+  )
+  const counts = [1, 2].map((life) => ({ ...about, s: [life, `other~${life}`], k: 'counter', q: [1], c: [100] }))
+  new FakePeer(hub.createStream()).hello('other').say([...counts, quoteOf(2, { 'other~2': [100, 0] })])
+  clock.run(1_000)
+  new FakePeer(hub.createStream()).hello('stranger').say(quoteOf(3, { 'other~1': [0, 0], '': [0, 0] }))
+  clock.run(1_000)
+  t.deepEqual([hub.counter('votes').value, refusals.length], [0, 1])
+  t.end()
+})
+
 test('refuses nothing of a store that was away while its counter expired', (t) => {
   for (const awayMs of [3_660_000, 8 * 3_600_000]) {
     const { clock, hub, visitor, refusals, cut } = timedVisit({ write: isSingleVote, expire: false })
