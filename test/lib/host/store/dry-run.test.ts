@@ -6,6 +6,7 @@ import * as fc from 'fast-check'
 import test from 'tape'
 import type { Store } from '../../../../index.js'
 import { together } from '../../../../lib/host/store/dry-run.js'
+import type { SetKind } from '../../../../lib/protocol/kinds/set.js'
 import { Clock } from '../../../support/clock.js'
 import { holds } from '../../../support/property.js'
 import { join, storeAt } from '../../../support/stores.js'
@@ -131,5 +132,24 @@ test('makes no write of a batch when the reset of an expired counter takes the s
     for (const name of ['old', 'new']) store.counter(name).increment()
   }))
   t.deepEqual([code, store.counter('old').value, store.statistics().cells], ['ERR_FULL', 0, 1])
+  t.end()
+})
+
+test('plans the clear of an expired set once when a batch adds many elements', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { expireDefault: 1_000 })
+  store.set('tags').add('old')
+  clock.run(2_000)
+  const kind = store.replica.kind('set') as SetKind
+  const emptying = kind.emptying.bind(kind)
+  let plans = 0
+  kind.emptying = (...given) => {
+    plans += 1
+    return emptying(...given)
+  }
+  together(store, () => {
+    for (const element of ['a', 'b', 'c']) store.set('tags').add(element)
+  })
+  t.deepEqual([store.set('tags').values(), plans], [['a', 'b', 'c'], 1])
   t.end()
 })
