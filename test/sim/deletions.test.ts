@@ -46,6 +46,11 @@ test("keeps a peer's clear of single adds when the restored host has cleared too
   t.end()
 })
 
+test('agrees on all cells when a covered reset replaces a quote that a fork has moved', (t) => {
+  t.deepEqual(faultsIn(knownSeeds(18), histories['a copy deletes before it meets a peer']), [])
+  t.end()
+})
+
 test("keeps an add that a peer's clear covers between two forks", (t) => {
   t.deepEqual(faultsIn(knownSeeds(1001), histories['journals are put back, copied and exported']), [])
   t.end()

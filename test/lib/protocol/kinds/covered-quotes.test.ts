@@ -36,6 +36,27 @@ for (const when of ['in turns', 'at once'] as const) {
   })
 }
 
+test('agrees on all cells when a covered reset replaces the quote with which its writer has restarted the counter', (t) => {
+  const clock = new Clock()
+  const [hub, counting, restarting, resetting] = hostsOf(clock, 4) as [Store, Store, Store, Store]
+  const cut = link(restarting, hub)
+  for (const store of [counting, resetting]) link(store, hub)
+  counting.counter('n').increment(5, { expire: clock.date() + 10_000 })
+  clock.run(20_000)
+  restarting.counter('n').increment(1, { expire: clock.date() + hour })
+  clock.run(1_000)
+  counting.counter('n').increment(3)
+  clock.run(1_000)
+  cut()
+  for (const store of [restarting, resetting]) store.counter('n').reset()
+  clock.run(1_000)
+  link(restarting, hub)
+  clock.run(1_000)
+  for (const store of [counting, restarting, resetting])
+    t.deepEqual([store.counter('n').value, cellsAt(store)], [0, cellsAt(hub)])
+  t.end()
+})
+
 test('hides no count of a name that is used again when an absent host brings back a quote that its writer has dropped', (t) => {
   const clock = new Clock()
   const [hub, ann, bob, away] = storesAt(clock, 'hub', 'ann', 'bob', 'away')
