@@ -4,6 +4,7 @@
  * Nothing here sleeps: what is waited for is an event, and a deadline ends the wait.
  */
 import { randomInt } from 'node:crypto'
+import dgram from 'node:dgram'
 import net from 'node:net'
 import { once } from 'node:events'
 import type { Duplex } from 'node:stream'
@@ -38,27 +39,27 @@ export async function connected(t: test.Test): Promise<{ peer: net.Socket; socke
   return { ...both, ours: duplexOf(both.socket) }
 }
 
-const givenPorts = new Set<number>()
-
 /**
- * Returns a port that is free now.
+ * Returns a TCP port that no other test takes, even while nobody listens on it.
  *
- * The port lies below the ephemeral range, so the system gives it to no other test meanwhile.
+ * The port lies below the ephemeral range, so the system gives it to nobody. This process holds the
+ * UDP port of the same number until it ends, so `freePort` skips it in all other processes too.
  */
 export async function freePort(): Promise<number> {
   const port = randomInt(12_000, 32_000)
-  if (givenPorts.has(port)) return freePort()
-  givenPorts.add(port)
-  const server = net.createServer().listen(port, '127.0.0.1')
+  const reservation = dgram.createSocket('udp4').unref()
   try {
+    await once(reservation.bind(port, '127.0.0.1'), 'listening')
+    const server = net.createServer().listen(port, '127.0.0.1')
     await once(server, 'listening')
+    await once(server.close(), 'close')
+    return port
   } catch (error) {
+    reservation.close()
     // Windows reserves ranges of ports, and refuses them with EACCES.
     if (['EADDRINUSE', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return freePort()
     throw error
   }
-  await once(server.close(), 'close')
-  return port
 }
 
 /** What a promise comes to, unless it takes too long. */
