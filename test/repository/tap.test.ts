@@ -4,7 +4,7 @@
 import test from 'tape'
 
 // By its address: what is compiled elsewhere does not have it beside itself.
-const { begins, readAlone, readEnded, readTogether } = await import(
+const { begins, beginsTest, readAlone, readEnded, readTogether } = await import(
   new URL('../runner/tap.mjs', import.meta.url).href
 ) as typeof import('../runner/tap.mjs')
 
@@ -66,5 +66,7 @@ test('a file fails when it ends a shared process, and the files that had not sta
   ], 'where none began, the first has failed')
   t.ok(begins('ok 1 one\n# test/b.test.ts\n# at 30 ms\n'))
   t.notOk(begins('ok 1 one\n'))
+  t.ok(beginsTest('ok 1 one\n# two\n# running\n'))
+  t.notOk(beginsTest('ok 1 one\n'))
   t.end()
 })

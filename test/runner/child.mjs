@@ -3,9 +3,9 @@
  */
 import { execFileSync, spawn } from 'node:child_process'
 import { root } from './plan.mjs'
-import { begins } from './tap.mjs'
+import { begins, beginsTest } from './tap.mjs'
 
-/** Time limit of each file and step. All histories are ten times as many as a run usually plays. */
+/** Time limit of each test and step, also if it blocks its process. All histories are ten times as many as a run usually plays. */
 const deadlineMs = { usual: 480_000, allHistories: 2_400_000 }
 const children = new Set()
 /** Windows has no process groups to signal, and the children of a detached process open consoles there. */
@@ -23,7 +23,7 @@ function kill(child) {
 
 const text = (chunks) => Buffer.concat(chunks).toString()
 
-/** Each file that shares the process restarts the deadline, and `onFile` then gets the output so far. */
+/** Each test and each file restart the deadline. When a file of a shared process begins, `onFile` gets the output so far. */
 export function run({ command, args = [], shell = false, env, onFile }) {
   const startedAt = performance.now()
   return new Promise((resolve) => {
@@ -38,9 +38,8 @@ export function run({ command, args = [], shell = false, env, onFile }) {
     const hear = (chunk, ...lists) => lists.forEach((list) => list.push(chunk))
     child.stdout.on('data', (chunk) => {
       hear(chunk, all, out)
-      if (!begins(chunk)) return
-      timer.refresh()
-      onFile?.({ out: text(out), err: text(err) })
+      if (begins(chunk) || beginsTest(chunk)) timer.refresh()
+      if (begins(chunk)) onFile?.({ out: text(out), err: text(err) })
     })
     child.stderr.on('data', (chunk) => hear(chunk, all, err))
     child.on('error', (error) => hear(Buffer.from(`${error.message}\n`), all, err))

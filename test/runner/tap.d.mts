@@ -14,6 +14,7 @@ export type Result = {
 type End = { err: string; ms: number; code: number | null; late: boolean }
 
 export function begins(chunk: unknown): boolean
+export function beginsTest(chunk: unknown): boolean
 export function readAlone(names: readonly string[], end: End & { all: string }): Result[]
 export function readEnded(output: { out: string; err: string }): Result[]
 export function readTogether(names: readonly string[], end: End & { out: string }): (Result | null)[]
