@@ -105,7 +105,7 @@ export class GraphSigning extends StraySigning {
   #setFollows({ distances }: FollowReach): Identity[] {
     const { follows, calls } = this.options
     // A block from before the graph would drop a friend's data at a later start with 'all'.
-    for (const [identity, distance] of calls.size === 0 ? [] : distances)
+    for (const [identity, distance] of calls.all.size === 0 ? [] : distances)
       if (distance === 1 && calls.isBlocked(identity)) calls.noteOption(identity, 'followed')
     const isNear = (identity: Identity): boolean => (distances.get(identity) ?? -1) >= 0
     const changed = [...new Set([...follows.exceptions, ...distances.keys()])].filter((one) => follows.has(one) !== isNear(one))

@@ -3,8 +3,10 @@
  *
  *     f identity
  *         true or false: whether the last call has followed the identity.
+ *     e identity
+ *         true: the option `follow` has replaced a call. An older export may still have a call for that identity.
  *
- * An entry stays until the opposite call. A start with a list that has the identity also ends a follow,
+ * A call's entry stays until the opposite call. A start with a list that has the identity also ends a follow,
  * so an application that stores its own list can then change that list as it likes. No list ends a block.
  */
 import { GossipError } from '../../base/errors.js'
@@ -24,6 +26,8 @@ export class FollowCalls {
   private readonly kept = new Map<Identity, boolean>()
   /** Those of `kept` that were only read from a journal, or are in a log of servers. The next journal replaces them. */
   private readonly restored = new Set<Identity>()
+  /** The identities for which the option has replaced a call. */
+  private readonly replaced = new Set<Identity>()
   /** The identities whose entries may be out of date. */
   private readonly unstored = new Set<Identity>()
 
@@ -33,8 +37,9 @@ export class FollowCalls {
     for (const identity of follows.exceptions) this.option.set(identity, !follows.isAll)
   }
 
+  /** The number of entries. */
   get size(): number {
-    return this.kept.size
+    return this.kept.size + this.replaced.size
   }
 
   /** The last call for each identity: whether it was a follow. */
@@ -45,6 +50,11 @@ export class FollowCalls {
   /** Whether a call or the option has blocked an identity, so that its cells may be dropped. */
   isBlocked(identity: Identity): boolean {
     return !(this.kept.get(identity) ?? !this.blockedByOption.has(identity))
+  }
+
+  /** Whether this host has ever had a call for an identity, or its option blocks that identity. */
+  hasDecided(identity: Identity): boolean {
+    return this.kept.has(identity) || this.replaced.has(identity) || this.blockedByOption.has(identity)
   }
 
   note(identity: Identity, isFollowed: boolean): void {
@@ -59,13 +69,18 @@ export class FollowCalls {
     this.restored.add(identity)
   }
 
+  /** Notes a stored record that the option has replaced a call. */
+  noteReplaced(identity: Identity): void {
+    this.replaced.add(identity)
+  }
+
   /** Notes a change of the option itself, which replaces any call. */
   noteOption(identity: Identity, standing: Standing): void {
     this.option.set(identity, standing === 'followed')
     if (standing === 'blocked') this.blockedByOption.add(identity)
     else this.blockedByOption.delete(identity)
     this.restored.delete(identity)
-    if (this.kept.delete(identity)) this.unstored.add(identity)
+    if (this.kept.has(identity)) this.replace(identity)
   }
 
   /**
@@ -92,7 +107,7 @@ export class FollowCalls {
     for (const [identity, isFollowed] of calls) {
       follows.set(identity, isFollowed)
       // Tools open any journal with 'all', and a graph's option is empty, so only a list takes a call over.
-      if (isFollowed && !this.option.isAll && !hasGraph && this.option.has(identity)) this.unstored.add(identity)
+      if (isFollowed && !this.option.isAll && !hasGraph && this.option.has(identity)) this.replace(identity)
       else this.noteStored(identity, isFollowed)
     }
   }
@@ -101,6 +116,7 @@ export class FollowCalls {
   store(writer: JournalWriter | null): void {
     if (this.unstored.size > 0) writer?.keepOwner()
     for (const identity of this.unstored) {
+      if (this.replaced.has(identity)) writer?.note(`e${identity}`, () => 'true')
       writer?.note(`f${identity}`, () => this.kept.get(identity)?.toString() ?? null)
       if (writer?.journal.noteCall === undefined) continue
       writer.journal.noteCall(identity, this.kept.get(identity) ?? null)
@@ -112,5 +128,12 @@ export class FollowCalls {
 
   *entries(): Generator<[key: string, value: string], void, undefined> {
     for (const [identity, isFollowed] of this.kept) yield [`f${identity}`, String(isFollowed)]
+    for (const identity of this.replaced) yield [`e${identity}`, 'true']
+  }
+
+  private replace(identity: Identity): void {
+    this.kept.delete(identity)
+    this.replaced.add(identity)
+    this.unstored.add(identity)
   }
 }

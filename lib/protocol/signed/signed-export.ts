@@ -2,12 +2,12 @@
  * Adds its seal to each line of an export, as the field `z`, and verifies the lines of an import.
  *
  * The calls of `follow` and `block` stand in the header, as the field `calls`: `[[[identity, isFollowed]…], signature]`.
- * A block deletes data, so an import applies only the calls that its own identity has signed.
+ * An import applies only the calls that its own identity has signed.
  */
 import type { Change } from '../log/change.js'
 import type { Replica } from '../replica/replica.js'
 import { isSignature } from './cryptography.js'
-import type { Identity } from './identity.js'
+import { identityIn, type Identity } from './identity.js'
 import { sentBodyOf, type Seals } from './seals.js'
 import type { SigningOptions } from './signing.js'
 import type { Row, Verdict, Verifier } from './verification.js'
@@ -35,13 +35,31 @@ export class SignedExport {
     }))
   }
 
-  /** Applies the field `calls` of a header. This store's own calls are newer, and so they win. */
-  async applyCalls(field: unknown): Promise<void> {
+  /**
+   * Applies the field `calls` of a header to the identities that are new to this host: it has made no
+   * decision about them, and has none of their data. An export may be older than either.
+   *
+   * `applied` has the calls that this import has applied so far. An appended export may replace those.
+   */
+  async applyCalls(field: unknown, applied: Map<string, boolean>): Promise<void> {
     const { identity, calls, cryptography, hasGraph } = this.options
     const [some, signature] = Array.isArray(field) ? field as unknown[] : []
     if (hasGraph === true || !isSignature(signature)) return
     if (!await new Promise((resolve) => cryptography.verify(identity, this.textOf(some), signature, resolve))) return
-    for (const [other, isFollowed] of some as Call[]) if (!calls.all.has(other)) this.options.applyCall(other, isFollowed, false)
+    const stored = this.storedIdentities()
+    for (const [other, isFollowed] of some as Call[]) {
+      const isImported = applied.has(other) && applied.get(other) === calls.all.get(other)
+      if (stored.has(other) || (calls.hasDecided(other) && !isImported)) continue
+      this.options.applyCall(other, isFollowed, false)
+      applied.set(other, isFollowed)
+    }
+  }
+
+  /** Returns the identities that have data here, including the data that a server has left in its database. */
+  private storedIdentities(): Set<Identity> {
+    const { log, writer } = this.replica
+    const loaded = [...log.everyAuthor()].filter(({ series }) => series.size > 0).map(({ id }) => id)
+    return new Set([...loaded, ...writer?.journal.unfollowedAuthors?.() ?? []].map(identityIn))
   }
 
   private textOf(calls: unknown): string {
