@@ -12,7 +12,7 @@ import { hexOf } from '../../lib/host/core/random-ids.js'
 import type { Replica } from '../../lib/protocol/replica/replica.js'
 import { identityIn, type Identity } from '../../lib/protocol/signed/identity.js'
 import type { ChangeFeed } from './change-feed.js'
-import { callsIn } from './rows/calls.js'
+import { callsIn, lastCallsIn } from './rows/calls.js'
 import { carriedRuns } from './rows/compaction-carry-over.js'
 import { dropForgottenBoxes } from './rows/forgotten-boxes.js'
 import { ObsoleteLines } from './rows/obsolete-lines.js'
@@ -193,7 +193,7 @@ export class RoomLog {
 
   #packAll(rows: readonly Row[]): Promise<string[]> {
     const { unfollowed } = this.stored
-    const calls = callsIn(rows)
+    const calls = lastCallsIn(rows)
     const isBlocked = (author: string): boolean => calls.get(identityIn(author)) === false
     const carried = carriedRuns(rows, unfollowed, isBlocked, this.replica.clock())
     this.stored = new StoredState()
@@ -288,6 +288,8 @@ export class RoomLog {
       rows.push(row)
       yield 5 + body.length / 100
     }
+    for (const [identity, call] of lastCallsIn(rows))
+      if (call === null) this.replica.signing?.journal.calls.noteReplaced(identity)
     if (this.#hasRead) this.#takeCalls(rows, isAll || !hasCursor)
     else this.#restoreCalls(rows)
     yield* new RowReplay(this.replica, this.stored).run(rows)

@@ -9,7 +9,7 @@ import { lastOf, readTimeline, type TimelineJson } from '../../../lib/protocol/l
 import { SeqSet } from '../../../lib/protocol/log/seq-set.js'
 import { buildRaw, type RawCell } from '../../../lib/protocol/persistence/raw-entries.js'
 import { callsMark, graphMark } from '../../../lib/protocol/signed/seal-journal.js'
-import { callsIn } from '../rows/calls.js'
+import { callsIn, lastCallsIn } from '../rows/calls.js'
 import { LineExpiries } from '../rows/expiries.js'
 import { fieldsOf, type Claim, type Row } from '../rows/row.js'
 
@@ -25,6 +25,7 @@ export function entriesOf(rows: readonly Row[], owner: string, life: string): Ma
     vector: vectorOf(rows)
   })
   for (const [identity, isFollowed] of calls) entries.set(`f${identity}`, String(isFollowed))
+  for (const [identity, call] of lastCallsIn(rows)) if (call === null) entries.set(`e${identity}`, 'true')
   return entries
 }
 

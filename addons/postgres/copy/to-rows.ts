@@ -12,9 +12,8 @@ import { keyOf, lineText, RowBuilder, type Call, type RunHead } from '../rows/ro
 /** Returns the JSON of the rows; none for an empty room. */
 export function rowsOf(entries: ReadonlyMap<string, string>, at: number): string[] {
   const journal = readRaw(entries)
-  const calls = [...entries].filter(([key]) => key[0] === 'f').map((
-    [key, value]
-  ): Call => [key.slice(1) as Identity, value === 'true'])
+  const identities = new Set([...entries.keys()].filter((key) => /^[ef]/.test(key)).map((key) => key.slice(1) as Identity))
+  const calls = [...identities].map((one): Call => [one, entries.has(`f${one}`) ? entries.get(`f${one}`) === 'true' : null])
   if (journal === null || journal.cells.length + calls.length === 0) return []
   const { owner, cells, timelines, vector } = journal
   const ends = endsOf(identityOf(owner) === null ? cells : cells.filter(({ kind }) => expiresByName(kind)))

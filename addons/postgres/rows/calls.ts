@@ -4,9 +4,16 @@
 import type { Identity } from '../../../lib/protocol/signed/identity.js'
 import type { Call, Row } from './row.js'
 
-/** Returns the last call for each identity. A compaction is older than other servers' rows that stand before it. */
-export function callsIn(rows: readonly Row[], later: Iterable<Call> = []): Map<Identity, boolean> {
+/**
+ * Returns the last call for each identity, or null if a list has replaced that call. A compaction is older
+ * than other servers' rows that stand before it.
+ */
+export function lastCallsIn(rows: readonly Row[], later: Iterable<Call> = []): Map<Identity, boolean | null> {
   const inOrder = [...rows.filter((row) => row.isCompaction === true), ...rows.filter((row) => row.isCompaction !== true)]
-  const last = new Map([...inOrder.flatMap(({ calls = [] }) => calls), ...later])
-  return new Map([...last].filter((call): call is [Identity, boolean] => call[1] !== null))
+  return new Map([...inOrder.flatMap(({ calls = [] }) => calls), ...later])
+}
+
+/** Returns the calls that still apply. */
+export function callsIn(rows: readonly Row[], later: Iterable<Call> = []): Map<Identity, boolean> {
+  return new Map([...lastCallsIn(rows, later)].filter((call): call is [Identity, boolean] => call[1] !== null))
 }

@@ -8,8 +8,9 @@ import { copyFromPostgres, copyToPostgres, roomsInPostgres, type PostgresStorage
 import { createRooms } from '../../../addons/entries/rooms.js'
 import { followGraph, signed, type Signed, type SignedOptions } from '../../../addons/entries/signed.js'
 import { graphMark } from '../../../lib/protocol/signed/seal-journal.js'
-import { link } from '../../../index.js'
+import { link, type Store } from '../../../index.js'
 import { person } from '../signed/hosts.js'
+import { chunksOf } from '../../support/exports.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { slow } from '../../support/slow.js'
 import { pglite } from './pglite.js'
@@ -73,3 +74,28 @@ test(
     t.true(texts.some((text) => text.includes(graphMark)))
   }
 )
+
+test('does not repeat an exported block after a list has taken over the later follow, also in copies', slow, async (t) => {
+  const [storage, copy] = [roomsInPostgres(pglite, { schema: 'replaced' }), roomsInPostgres(pglite, { schema: 'replaced_copy' })]
+  const folder = scratchFolder()
+  const inRoom = async (journal: string | PostgresStorage, use: (store: Store, me: Signed) => unknown): Promise<void> => {
+    const me = await signed({ keys: person('pub').keys, device: 'one', follow: [bob.id] })
+    const pub = await createRooms({ host: 'pub', journal, options: () => ({ signed: me }) })
+    await use(await pub.open('r'), me)
+    await pub.close()
+  }
+  let old: string[] = []
+  await inRoom(storage, async (store, me) => {
+    me.block(bob.id)
+    old = await chunksOf(store)
+    me.follow(bob.id)
+  })
+  await inRoom(storage, (store) => store.compact())
+  await inRoom(storage, (store) => store.compact())
+  await copyFromPostgres(storage, folder)
+  await copyToPostgres(folder, copy)
+  for (const journal of [storage, copy]) {
+    await inRoom(journal, (store) => store.importFrom(old))
+    t.deepEqual(await takenBy(journal), [false, true])
+  }
+})
