@@ -24,6 +24,8 @@ export class LogFiles {
   private turn = 0
   private sinceMs: number | null = null
   private seen: number[] | null = null
+  /** Whether files that were counted may be newer than `sinceMs`, and missing from `files`. */
+  private isSinceStale = false
   private newestMs = 0
   /** The real path of the current file. */
   private target: string | null = null
@@ -44,8 +46,9 @@ export class LogFiles {
     this.turn = start.turn ?? 0
     this.target = start.path ?? null
     this.seen = start.seen ?? null
-    // Version 0.18.0 looked into no subfolder, so the files there may have been counted although they are newer than `since`.
-    if (this.seen !== null || subfolderOf(this.target ?? input.path) === null) this.sinceMs = start.since ?? null
+    this.sinceMs = start.since ?? null
+    // Version 0.18.0 forgot a file that was rotated into another folder, and did not move `since` past it.
+    this.isSinceStale = this.seen === null && this.turn > this.files.length
   }
 
   /** The readers of the open files, oldest first. */
@@ -108,7 +111,7 @@ export class LogFiles {
    * @throws Failure if the count may become wrong, and `--inexact` is not given.
    */
   async scan(patienceMs: number): Promise<boolean> {
-    const { input, files, sinceMs, seen } = this
+    const { input, files, sinceMs, seen, isSinceStale } = this
     await this.checkFolder()
     const inodes = new Set(files.flatMap(({ position, reader }) => [position.ino, reader?.file.stats.ino ?? position.ino]))
     // An idle log keeps its time when it is compressed.
@@ -117,7 +120,7 @@ export class LogFiles {
     const { current } = opened
     const counted = files.map((one) => ({ position: positionOf(one), reader: one.reader }))
     try {
-      const result = await matchFiles(counted.toReversed(), opened, input.isLink, sinceMs, seen)
+      const result = await matchFiles(counted.toReversed(), opened, input.isLink, { sinceMs, seen, isSinceStale })
       if (result.mayBeRewriting && current !== null && this.unchangedMs(current.stats.size) < patienceMs) return false
       for (const doubt of result.doubts) this.plan.notes.refuse(doubt)
       await this.openReaders(counted, result, opened)
@@ -152,7 +155,8 @@ export class LogFiles {
     this.shrunk = null
     this.subfolder = subfolderOf(this.target ?? this.input.path)
     // Older files that exist at the first run are not counted.
-    this.sinceMs ??= sinceMs ?? Math.max(olderMs[0] ?? 0, currentMs)
+    this.sinceMs = sinceMs ?? Math.max(olderMs[0] ?? 0, currentMs)
+    this.isSinceStale = false
     // A counted file that is out of sight must not count again when it turns up. Version 0.18.0 kept no trace of such files.
     const mayTurnUp = doubts.length > 0 || isReadElsewhere(last, matches) || this.seen === null
     this.newestMs = Math.max(olderMs[0] ?? 0, this.sinceMs, mayTurnUp ? currentMs : 0)

@@ -6,7 +6,7 @@
  * Where the files leave it open whether lines are missed or count twice, the result has a doubt.
  */
 import type { Stats } from 'node:fs'
-import { basename } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { markedFilesMax } from '../common/limits.js'
 import type { FileReader } from './file-reader.js'
 import { statsOrNull } from './file-identity.js'
@@ -37,6 +37,9 @@ export type MatchResult = Missed & {
   sinceMs: number | null
 }
 
+/** What the position says about the time of the last scan. */
+type Times = { sinceMs: number | null; seen: readonly number[] | null; isSinceStale: boolean }
+
 type Scan = {
   /** Newest first. */
   counted: readonly CountedFile[]
@@ -47,42 +50,76 @@ type Scan = {
 }
 
 const ifOlder = 'If it has uncounted lines of this log, pipe it into count.'
-const oneFolder = 'Move them all into one folder, and overwrite none. If it is a backup, keep it elsewhere.'
 
 const noneMissed: Missed = { missed: [], startAtEnd: new Set(), doubts: [] }
 
-/** `counted` starts with the newest file. `sinceMs` and `seen` are those of the position. */
+/** `counted` starts with the newest file. */
 export async function matchFiles(
   counted: readonly CountedFile[],
   files: OpenedFiles,
   isLink: boolean,
-  sinceMs: number | null,
-  seen: readonly number[] | null
+  { sinceMs, seen, isSinceStale }: Times
 ): Promise<MatchResult> {
   const { current, older } = files
   const rotated = older.filter(({ name }) => current !== null && isOlder(name, current.name, isLink))
   const matches: Matches = new Map()
   const scan = { counted, rotated, matches, isLink }
-  const hasCopy = await matchCounted(scan, files, sinceMs ?? Infinity)
   const [last] = counted
+  const fromMs = isSinceStale ? notBeforeBirth(sinceMs, last) : sinceMs
+  const hasCopy = await matchCounted(scan, files, fromMs ?? Infinity)
   // The fingerprint alone does not rule out a rotation: a new file may have the same header. The
   // inode does not either if nothing was counted: the log may have been copied and truncated.
   const isSameInode = [...matches].some(([{ position }, file]) => file === current && hasInode(file, position))
   if (last === undefined || current === null || (isSameInode && last.position.offset !== 0 && !hasCopy)) {
-    return { matches, ...noneMissed, mayBeRewriting: false, sinceMs }
+    return { matches, ...noneMissed, mayBeRewriting: false, sinceMs: isSinceStale && current !== null ? null : sinceMs }
   }
   const lastFile = matches.get(last)
   const isGone = lastFile === undefined || (lastFile !== current && !rotated.includes(lastFile))
   // Version 0.1.0 stored no time. The modification time of the file that it counted replaces it.
-  const since = sinceMs ?? lastFile?.stats.mtimeMs ?? Infinity
+  const stored = fromMs ?? lastFile?.stats.mtimeMs ?? Infinity
+  const [since, sureMs] = isSinceStale ? unsureSpanOf(scan, current, last, stored) : [stored, -Infinity]
   const found = await findMissed(scan, current, last, since, [...files.times.keys()])
+  const unsure = found.missed.filter((file) => file.stats.mtimeMs <= sureMs && !found.startAtEnd.has(file))
+  if (isSinceStale) unsure.push(...await matchedByHeader(scan, current, last))
   return {
     matches,
     ...found,
-    doubts: [...await lossOf(scan, current, last), ...found.doubts, ...await unreadFiles(scan, files, since, seen)],
+    missed: found.missed.filter((file) => !unsure.includes(file)),
+    doubts: [
+      ...await lossOf(scan, current, last),
+      ...found.doubts,
+      ...await unreadFiles(scan, files, since, seen),
+      ...unsure.map(({ name }) => `${name} may have been counted by an earlier version, which kept no record of it. ${ifOlder}`)
+    ],
     mayBeRewriting: isGone && await mayBeRewriting(current, last.position),
     sinceMs: Number.isFinite(since) ? since : null
   }
+}
+
+/** Each file that is new since the last scan was modified after the birth of the newest counted file. */
+function notBeforeBirth(sinceMs: number | null, last: CountedFile | undefined): number | null {
+  return sinceMs === null ? null : Math.max(sinceMs, last?.position.born ?? 0)
+}
+
+/**
+ * For a stale `sinceMs`, returns the span of modification times in which a file may or may not have
+ * been counted. Files from before that span preceded the newest counted file, and later ones are new.
+ */
+function unsureSpanOf(scan: Scan, current: TextFile, last: CountedFile, sinceMs: number): [fromMs: number, toMs: number] {
+  const lastFile = scan.rotated.find((file) => file === scan.matches.get(last))
+  // Version 0.18.0 stored an empty log's position only at first, or together with the file before it.
+  if (lastFile === undefined) return [sinceMs, last.position.offset === 0 ? sinceMs : Infinity]
+  // Late lines or compression may date a file after the next one. Otherwise copies are in order.
+  const { mtimeMs, birthtimeMs } = lastFile.stats
+  const isInOrder = hasInode(current, last.position) && (!lastFile.isPacked || mtimeMs < birthtimeMs)
+  return [isInOrder ? Math.max(sinceMs, mtimeMs) : sinceMs, mtimeMs]
+}
+
+/** If only a header was counted, and the file before it was forgotten, that file matches too. Returns the doubtful match. */
+async function matchedByHeader({ counted, matches }: Scan, current: TextFile, last: CountedFile): Promise<TextFile[]> {
+  const file = matches.get(last)
+  if (counted.length > 1 || file === undefined || file === current || await isSameFile(last, file)) return []
+  return await hasText(last, current) ? [file] : []
 }
 
 /** Says that the newest counted file is lost. After `copytruncate`, its copy may lack the last counted lines. */
@@ -117,7 +154,11 @@ async function unreadFiles(scan: Scan, files: OpenedFiles, sinceMs: number, seen
   })
   return [
     ...causes.length > lostCount ? causes.map((why) => `an older file cannot be read: ${why}`) : [],
-    ...elsewhere.map((path) => `${path} is newer than the log's older files in another folder, and is not read. ${oneFolder}`),
+    ...elsewhere.map((path) =>
+      `${path} is newer than the log's older files in another folder, and is not read. ` +
+      `If it is a backup or belongs to another log, create the empty file ${join(dirname(path), files.current?.name ?? '')}, ` +
+      `so that count ignores that folder. Otherwise move all the log's older files into ${dirname(path)}, and overwrite none.`
+    ),
     ...backdated.map(([path]) => `${basename(path)} is new, but is dated before the last run. ${ifOlder}`)
   ]
 }

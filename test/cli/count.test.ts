@@ -9,6 +9,7 @@ import {
   cpSync,
   mkdirSync,
   openSync,
+  readdirSync,
   readFileSync,
   realpathSync,
   renameSync,
@@ -203,8 +204,8 @@ test('counts nothing until it is told to go on when lines may be missing or coun
   }
 })
 
-/** Returns an empty log that is rotated as logrotate's copytruncate does it. */
-function copiedLog() {
+/** Returns an empty log that is rotated as logrotate's copytruncate does it, or by renaming. */
+function copiedLog({ isRenamed = false } = {}) {
   const folder = scratchFolder()
   const log = join(folder, 'app.log')
   const count = async (...flags: string[]): Promise<string> => {
@@ -215,8 +216,9 @@ function copiedLog() {
     await untilLaterThan(log)
     appendFileSync(log, lines(added))
     mkdirSync(dirname(copy), { recursive: true })
-    writeFileSync(copy, copy.endsWith('.gz') ? gzipSync(readFileSync(log)) : readFileSync(log))
-    truncateSync(log)
+    if (isRenamed) renameSync(log, copy)
+    else writeFileSync(copy, copy.endsWith('.gz') ? gzipSync(readFileSync(log)) : readFileSync(log))
+    writeFileSync(log, '')
     await untilLaterThan(copy)
   }
   writeFileSync(log, '')
@@ -270,7 +272,7 @@ test('stops when an empty log is rotated into another folder than its older file
     await count()
     await rotate(4, join(folder, 'old', 'app.log.1'))
     appendFileSync(log, lines(1))
-    t.match(await count(), /app\.log\.1 is newer .* Move them all into one folder/, before)
+    t.match(await count(), /app\.log\.1 is newer .* move all the log's older files into/, before)
     if (isMoved) renameSync(join(folder, before, 'app.log.1'), join(folder, 'old', 'app.log.2'))
     else await count('--inexact')
     t.equal(await count(), isMoved ? '5 lines' : '0 lines')
@@ -320,6 +322,22 @@ test('goes on when a subfolder gets a newer backup of a rotated file, but not wh
   }
   backUp(gzipSync(text))
   t.equal(await count(), '4 lines')
+})
+
+test('continues exactly when a subfolder with the files of another log is marked, as it advises', async (t) => {
+  await hosted(t, 'counting')
+  const { folder, log, count, rotate } = copiedLog()
+  mkdirSync(join(folder, 'sub'))
+  await count()
+  await rotate(4, `${log}.1`)
+  writeFileSync(join(folder, 'sub', 'app.log.1'), lines(100))
+  const marker = join(realpathSync(folder), 'sub', 'app.log')
+  t.ok((await count()).includes(`empty file ${marker}`))
+  writeFileSync(marker, '')
+  t.equal(await count(), '4 lines')
+  await rotate(5, `${log}.2`)
+  writeFileSync(join(folder, 'sub', 'app.log.2'), lines(100))
+  t.equal(await count(), '5 lines')
 })
 
 test('counts no file of a subfolder again when a run has given that file up', async (t) => {
@@ -372,6 +390,55 @@ test('counts no file again when the folder into which 0.18.0 saw a log rotate is
   await rotate(4, join(archive, 'app.log.2'))
   await count('--inexact')
   await holds(t, 'counting', '/counters/lines', 6)
+})
+
+/** Returns a log with one counted line. Version 0.18.0 has also counted two earlier files, and forgot them in an `olddir`. */
+async function upgradedLog(t: Test, { isRenamed = false, header = '' }) {
+  const { folder, log, count: countAs, rotate } = copiedLog({ isRenamed })
+  const [name, since] = [`n${written}`, statSync(log).mtimeMs]
+  const count = (...flags: string[]): Promise<string> => countAs('--name', name, ...flags)
+  const rotated = (n: number): string => join(folder, 'old', `app.log.${n}`)
+  for (const n of [0, 1]) {
+    appendFileSync(log, header)
+    await rotate(2, rotated(n))
+  }
+  appendFileSync(log, header || lines(1))
+  await count()
+  const rows = (await says(t, ['names', 'position/', '--json', '--host', 'counting'])).split('\n')
+  const row = JSON.parse(rows.find((one) => one.includes(`\\"${name}\\`)) ?? '') as { name: string; value: string }
+  // That version stored no `seen`, and its `since` stayed at the time of its first run.
+  const position = JSON.stringify({ ...JSON.parse(row.value) as object, seen: undefined, since, turn: 3 })
+  await says(t, ['register', 'set', row.name, position, '--host', 'counting'])
+  const moveBack = (): void => {
+    for (const file of readdirSync(join(folder, 'old'))) renameSync(join(folder, 'old', file), join(folder, file))
+  }
+  return { count, rotate, rotated, moveBack }
+}
+
+test('counts no file again when the files that 0.18.0 saw go into an olddir are moved next to the log', async (t) => {
+  await hosted(t, 'counting')
+  for (const isRenamed of [true, false]) {
+    const { count, rotate, rotated, moveBack } = await upgradedLog(t, { isRenamed })
+    await rotate(4, rotated(2))
+    await rotate(8, rotated(3))
+    moveBack()
+    t.equal(await count(), '12 lines', isRenamed ? 'renamed' : 'copied')
+  }
+})
+
+test('stops when late lines or a header leave it open which files of an olddir 0.18.0 has counted', async (t) => {
+  await hosted(t, 'counting')
+  const late = await upgradedLog(t, { isRenamed: true })
+  await late.rotate(4, late.rotated(2))
+  await late.rotate(8, late.rotated(3))
+  appendFileSync(late.rotated(2), lines(1))
+  t.match(await late.count(), /app\.log\.3 may have been counted/)
+  await late.count('--inexact')
+  t.equal(await late.count(), '0 lines', 'once is enough')
+
+  const headed = await upgradedLog(t, { header: '# time text\n' })
+  headed.moveBack()
+  t.match(await headed.count(), /may have been counted/)
 })
 
 test('counts the copy of a log that was empty when something shows that app.1.log is no other log', async (t) => {
