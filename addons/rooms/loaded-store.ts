@@ -31,8 +31,9 @@ export type { StartState }
 /**
  * What a load takes over from the host. `startState` is from the last close of the same room.
  * `checkRead` may refuse the journal by throwing, after it was read and before it is written.
+ * `hasPeers` says that the host wants rooms from a peer, or has lost such a peer.
  */
-export type BeforeLoad = { startState: StartState | undefined; clock: HostClock; checkRead?: () => void }
+export type BeforeLoad = { startState: StartState | undefined; clock: HostClock; checkRead?: () => void; hasPeers?: boolean }
 
 /** What a closed store leaves. After a `failure` of its journal, it has no start state, and the digest is ''. */
 export type AfterClose = { digest: string; startState: StartState | undefined; failure: Error | null }
@@ -53,6 +54,9 @@ export async function loadStore(
     const sliced: LoadOptions = { ...options, loader }
     const core = create(sliced)
     before.startState?.continueAlarms(core)
+    // Peers may have kept this host's counters alive. The sweep decides, once the room knows whom it expects.
+    if (before.hasPeers === true || options.group !== undefined)
+      core.replica.absence.watch({ isCutOff: () => true, aheadMs: () => 0 })
     return await before.clock.slicer.run(loader.load(() => new LoadedStore(core, before, options)))
   } catch (error) {
     // The first error says more than a failure to close.
@@ -80,6 +84,8 @@ function checkFitForRooms({ kinds, expect }: CoreOptions): void {
 export class LoadedStore {
   /** Whether the journal had no data. */
   readonly wasEmpty: boolean
+  /** Whether the room has lost a peer before this load, and has not been in sync since. */
+  hasLostPeer = (): boolean => false
   /** The last digest, and the `version` of the log that it describes. */
   #known: { digest: string; version: number } | null = null
   #closing: Promise<AfterClose> | null = null
@@ -96,6 +102,7 @@ export class LoadedStore {
     this.wasEmpty = this.isEmpty
     this.#slicer = clock.slicer
     this.trustClock(clock)
+    core.replica.absence.watch({ isCutOff: (date) => this.#isCutOff(date), aheadMs: (date) => core.coherence.aheadMs(date) })
     if (startState?.fits(core) === true) startState.continueStart(core)
     // A store does these repairs, but a room mostly replicates without one.
     core.attach(skewedRegisters(core))
@@ -216,6 +223,13 @@ export class LoadedStore {
   get #version(): number {
     const { end, drops } = this.core.replica.log
     return end + drops
+  }
+
+  /** No wait of a room includes a peer that an earlier load has lost, or a group's pub without a stream. But they hold its counts. */
+  #isCutOff(date: number): boolean {
+    const { coherence, encryption } = this.core
+    if (coherence.isCutOff(date)) return true
+    return coherence.expected.size === 0 && (encryption !== undefined || this.hasLostPeer()) && !this.hasSyncedPeer(() => true)
   }
 
   /** The digest of a hello, for hosts whose cells differ although their vectors are equal. */

@@ -33,6 +33,10 @@ export type RoomContext = {
   readonly loader: RoomLoader
   readonly report: Report
   readonly useListeners: ReadonlySet<() => void>
+  /** Whether the host wants rooms from a peer, or has lost such a peer. */
+  hasPeers(): boolean
+  /** A room is loaded. Its first session and its first sweep are still to come. */
+  onLoad(name: string): void
 }
 
 export interface RoomListener {
@@ -182,7 +186,7 @@ export class Room {
     trace(this.context.given, 'loads', this.name)
     this.#checkFrames()
     this.#advance('journal', () => {
-      this.#loading = this.context.loader.load(this.name, this.options)
+      this.#loading = this.context.loader.load(this.name, this.options, this.context.hasPeers())
     })
     const { store } = await (this.#loading as Promise<Load>).finally(this.#reportIfSlow())
     this.#advance('loaded', () => this.#watch(store))
@@ -252,6 +256,7 @@ export class Room {
       report('error', error, name)
     })
     this.compareWithStored(store)
+    this.context.onLoad(name)
   }
 
   /** A journal that was put back has other cells than its digest says. Peers may have believed that digest. */

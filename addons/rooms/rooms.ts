@@ -110,7 +110,9 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       limits,
       loader: this.loader,
       report: this.report,
-      useListeners: this.useListeners
+      useListeners: this.useListeners,
+      hasPeers: () => this.streams.hasPeers,
+      onLoad: (name) => this.streams.loaded(name)
     }
     this.cache = new RoomCache(context, (name) => {
       this.streams.changed(name)

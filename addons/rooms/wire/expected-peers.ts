@@ -1,5 +1,5 @@
 /**
- * Tells an open room's core which peers to expect, also while they have no session.
+ * Tells a loaded room's core which peers to expect, also while they have no session.
  *
  * A room expects each peer that is `awaited` (contact.ts). If there is none, it expects those that it
  * has lost. So a room without its only pub is not `coherent`, and a spare pub that is down holds up no

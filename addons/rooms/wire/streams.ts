@@ -37,8 +37,10 @@ export class Streams {
   readonly #wanting = new Set<WantingEnd>()
   readonly #contacts = new Set<Contact>()
   readonly #contactOf = new WeakMap<object, Contact>()
-  /** For each room in memory that the application has opened. */
+  /** For each room in memory that the application has opened, or that was loaded while the host had peers. */
   readonly #expected = new Map<string, ExpectedPeers>()
+  /** The rooms that have lost a peer which `isExpectedBack`, and have not been in sync since. This outlasts their loads. */
+  readonly #cutOff = new Set<string>()
   /** The rooms whose clients wait for the peers' data. Nothing holds them yet. */
   readonly #fetching = new Set<{ name: string }>()
   #isClosing = false
@@ -61,6 +63,10 @@ export class Streams {
       refused: new Watchers(),
       kept: new Set(),
       reviewPeer: (link, name) => this.reviewPeer(this.#contactOf.get(link), name),
+      losePeer: (link, names) => {
+        if (this.#contactOf.get(link)?.isExpectedBack !== true) return
+        for (const name of names) this.#cutOff.add(name)
+      },
       serve: (link, name) => {
         const ownCount = this.#contactOf.has(link) ? 1 : 0
         if (this.#contacts.size > ownCount) rooms.relay(name)
@@ -73,6 +79,11 @@ export class Streams {
         this.refusals += 1
       }
     }
+  }
+
+  /** Whether this host wants rooms from a peer, or has lost such a peer. A pub does not. */
+  get hasPeers(): boolean {
+    return this.#contacts.size + this.#cutOff.size > 0
   }
 
   /** @throws GossipError `ERR_PEERS` */
@@ -104,7 +115,7 @@ export class Streams {
     return stream
   }
 
-  /** Lets the open rooms expect a peer, until it is gone. */
+  /** Lets the loaded rooms expect a peer, until it is gone. */
   expect(contact: Contact): void {
     this.#contacts.add(contact)
     this.reviewPeer(contact)
@@ -121,7 +132,7 @@ export class Streams {
     for (const end of this.#wanting) end.list.consider(name, true)
   }
 
-  /** Tells one open room, or all, which peers to expect now. */
+  /** Tells one loaded room, or all, which peers to expect now. */
   reviewPeers(name?: string): void {
     this.#tellRooms(this.#contacts, name)
   }
@@ -157,7 +168,15 @@ export class Streams {
 
   /** A room may have been created or removed. */
   listed(name: string): void {
+    if (!this.#context.loader.has(name)) this.#cutOff.delete(name)
     for (const end of this.#wanting) end.list.consider(name)
+  }
+
+  /** Lets a room expect its peers even if nobody opens it. Otherwise it would drop counts that they have kept alive. */
+  loaded(name: string): void {
+    if (!this.hasPeers) return
+    this.#watchPeers(name)
+    this.reviewPeers(name)
   }
 
   /** Begins the sessions of a room that the application has opened, at once: it may write and close in this turn. */
@@ -218,6 +237,8 @@ export class Streams {
     core.attach({ close: () => void this.#expected.delete(name) })
     const review = ({ host }: { host: string }): void => this.#tellRooms(peers.contactsOf(host), name)
     core.on('connect', review).on('sync', review).on('disconnect', review)
+    store.hasLostPeer = () => this.#cutOff.has(name)
+    core.on('sync', () => store.hasSyncedPeer(() => true) && this.#cutOff.delete(name))
   }
 
   #ended(stream: RoomsStream, { onEnd }: RoomsStreamOptions, error: Error | null): void {

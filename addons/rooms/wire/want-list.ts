@@ -56,6 +56,10 @@ export class WantList {
     return this.#wanted.has(name)
   }
 
+  names(): Iterable<string> {
+    return this.#wanted
+  }
+
   /** The wanted names that the peer has not answered. */
   unanswered(): string[] {
     if (this.#isEnded) return []
