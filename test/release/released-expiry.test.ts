@@ -2,11 +2,12 @@
  * Lets the first upgraded host of a mesh miss the expiry of a counter, beside two hosts of the released version.
  */
 import test from 'tape'
-import type { Store } from '../../index.js'
+import { createStore, type Store } from '../../index.js'
 import { Fleet, type Host } from '../promises/expiry/fleet.js'
 import { sorts, today, type Product } from '../promises/expiry/hosts.js'
 import { modes } from '../promises/world/modes.js'
 import { hour, minute, second } from '../promises/world/time.js'
+import { faultsOfCutReturns } from '../sim/cut-returns.js'
 import { forEachRelease, type Project } from '../support/released.js'
 
 /** Only bob runs today's version. */
@@ -72,6 +73,13 @@ forEachRelease('sliding expiries beside hosts', (project, version) => {
     t.equal(counter.value, 4, 'only the new counts have arrived')
     fleet.connect(bob)
     t.deepEqual(await totals(), [1_004, 1_004, 1_004])
+  })
+
+  test(`sends a returning host of ${version} all counts, wherever its catch-up is cut`, async (t) => {
+    const released = await project.load<{ createStore: typeof createStore }>('.')
+    const createOf = (host: string): typeof createStore => (host === 'edge' ? released.createStore : createStore)
+    t.deepEqual(faultsOfCutReturns({ kind: 'counter', createOf }), [])
+    t.deepEqual(faultsOfCutReturns({ kind: 'counter', createOf, leaf: 'stays connected', awayMinutes: 70 }), [])
   })
 
   test(`gets ready while a host of ${version} keeps creating values with an expiry`, async (t) => {

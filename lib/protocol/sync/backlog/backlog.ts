@@ -18,6 +18,7 @@ import { sliceSteps } from '../../../base/slices.js'
 import { cancelOf } from '../../kinds/counter-markers.js'
 import type { Author } from '../../log/author.js'
 import { isSame, type Change } from '../../log/change.js'
+import { twinKindOf } from '../../log/marker-names.js'
 import { SeqSet, type Seq } from '../../log/seq-set.js'
 import type { Name } from '../../log/names.js'
 import type { VectorEntry } from '../../wire/parse.js'
@@ -67,7 +68,7 @@ export const skipsMax = 4 * sliceSteps
  * The rules that its methods keep together:
  *
  * 1. Changes leave in this order: leads, catch-up, requested authors, resends, and then either a full
- *    pass or the changes after the cursor.
+ *    pass or the changes after the cursor. Cells that the peer may have dropped go before all of these.
  * 2. The cursor passes a change only if that is sent, held back, owed by the catch-up, or not needed.
  * 3. Only `rewind` sets the cursor back, to the first change that was held back.
  * 4. A change that overtakes is an early copy, and moves no cursor. So no claim depends on it.
@@ -111,6 +112,8 @@ export class Backlog {
   /** Whether the last `fill` was spent on overtaking. */
   private hasOvertaken = false
   private readonly resends = new Resends(this.session, this.session.replica.log)
+  /** The resends of values that the peer may have dropped, because it has missed an extension. */
+  private readonly dropped = new Resends(this.session, this.session.replica.log)
 
   private readonly log = this.session.replica.log
 
@@ -167,7 +170,9 @@ export class Backlog {
 
   /** Resends a change regardless of the peer's vector, unless the peer sends a newer one first. */
   resend(change: Change): void {
-    this.resends.addCell(change)
+    const { expiry, kind } = change.name
+    if (expiry !== null && expiry.expire !== change.expire && twinKindOf(kind) !== null) this.dropped.addCell(change)
+    else this.resends.addCell(change)
   }
 
   /** Like `resend`, for all cells of a name. */
@@ -177,7 +182,7 @@ export class Backlog {
 
   /** Like `resendName`, if the peer has been away and may have dropped the name. */
   resendIfDropped(name: Name): void {
-    this.resends.addIfDropped(name)
+    this.dropped.addIfDropped(name)
   }
 
   /** Like `resendName`, for all names that pass a test. It replaces a call that still waits. */
@@ -213,7 +218,7 @@ export class Backlog {
 
   /** Whether no catch-up, request or resend is left. */
   get caughtUp(): boolean {
-    return this.catchUp.size + this.asked.size === 0 && this.resends.isEmpty
+    return this.catchUp.size + this.asked.size === 0 && this.resends.isEmpty && this.dropped.isEmpty
   }
 
   /**
@@ -239,6 +244,8 @@ export class Backlog {
 
   /** Puts the next changes into `batch`; returns whether that ended a full pass. */
   fill(batch: Batch): boolean {
+    if (!this.dropped.isEmpty) this.serveDropped(batch)
+    if (batch.full) return false
     // New changes get every second frame at most, so that they cannot starve the catch-up.
     this.hasOvertaken = !this.caughtUp && this.isNewestFirst && !this.hasOvertaken && this.overtake(batch)
     if (this.hasOvertaken) return false
@@ -310,12 +317,39 @@ export class Backlog {
     const { author, seq, arrival } = change
     const isAbove = (lack?: AuthorCatchUp): boolean => lack !== undefined && seq > Math.max(lack.have, lack.after)
     if (arrival > this.cursor || isAbove(this.catchUp.get(author)) || isAbove(this.asked.get(author))) return true
-    return this.resends.has(change)
+    return this.resends.has(change) || this.dropped.has(change)
+  }
+
+  /**
+   * Adds a change to a frame, behind the cells of its value that the peer may have dropped. If those do
+   * not fit, the frame is full, and the next frames bring the rest.
+   */
+  private put(change: Change, batch: Batch): void {
+    if (change.name.expiry !== null) this.dropped.addIfDropped(change.name)
+    if (this.dropped.isEmpty) return this.add(change, batch, true)
+    this.dropped.addCell(change)
+    // The cursor may pass the change before it is in a frame, so no other session may reuse this one.
+    this.hasSkipped = true
+    // A small value arrives in one frame, so that nobody reads its old counts without their reset.
+    if (batch.isHalfFull) batch.end()
+    else this.serveDropped(batch)
+  }
+
+  /** Leaves `batch` full, unless all of `dropped` was sent. */
+  private serveDropped(batch: Batch): void {
+    while (!batch.full) {
+      const change = this.dropped.next()
+      if (change === undefined) return
+      const isDue = change !== null && (this.canResend(change) || this.lacks(change))
+      // The change that set the expiry must not arrive before the last of the covered ones.
+      if (isDue) this.add(change, batch, !this.dropped.isCovered(change))
+      else if (!this.countSkip()) batch.end()
+    }
   }
 
   /**
    * Adds a change to a frame. If another change gave the name a later expiry, and the peer lacks
-   * that change, adds it too.
+   * that change, `takesSetter` adds it too.
    *
    * Every change carries its name's latest expiry, but that is not enough. The receiver does not
    * forward a change that its other peers already hold. If this session ended now, those peers
@@ -325,7 +359,7 @@ export class Backlog {
    * would hold again (kinds/counter-markers.ts). The author's quote of itself comes too, because the cell may
    * begin at that quote.
    */
-  private put(change: Change, batch: Batch): void {
+  private add(change: Change, batch: Batch, takesSetter: boolean): void {
     const cancel = cancelOf(change)
     if (cancel !== undefined) {
       const quote = cancel.name.find(cancel.author, cancel.author.id)
@@ -333,9 +367,8 @@ export class Backlog {
     }
     batch.add(change)
     const { expiry } = change.name
-    const setter = expiry === null || expiry.expire === change.expire ? null : expiry.lastSetBy
+    const setter = !takesSetter || expiry === null || expiry.expire === change.expire ? null : expiry.lastSetBy
     if (setter !== null && !isSame(setter, change) && this.lacks(setter)) batch.add(setter)
-    if (expiry !== null) this.resends.addIfDropped(change.name)
   }
 
   /** A closing host holds nothing back, because the peer could not ask for it later. */

@@ -61,7 +61,7 @@ export class Batch {
     },
     readonly from: number,
     /** The size at which the frame is full, if that is less than `batchBytes`. */
-    private readonly goalBytes = Infinity
+    private goalBytes = Infinity
   ) {}
 
   /** The frame with a plain ack request at its end. Sessions share it too, so it is encoded once. */
@@ -74,6 +74,16 @@ export class Batch {
     const { batchBytes, batchMessages } = this.host.limits
     const goal = this.isInSeal ? sealFactor * this.goalBytes : this.goalBytes
     return this.bytes >= batchBytes || this.bytes >= goal || this.groups.length >= batchMessages
+  }
+
+  get isHalfFull(): boolean {
+    const { batchBytes, batchMessages } = this.host.limits
+    return 2 * this.bytes >= Math.min(batchBytes, this.goalBytes) || 2 * this.groups.length >= batchMessages
+  }
+
+  /** Makes the frame `full` at its present size. */
+  end(): void {
+    this.goalBytes = 0
   }
 
   add(change: Change): void {

@@ -6,12 +6,16 @@ import type { Author } from '../../log/author.js'
 import type { Change } from '../../log/change.js'
 import { momentOf } from '../../log/expire-time.js'
 import type { Log } from '../../log/log.js'
-import { isDeletable } from '../../log/marker-names.js'
+import { isDeletable, markerKindOf } from '../../log/marker-names.js'
 import type { Name } from '../../log/names.js'
 import type { Session } from '../session.js'
+import { isPeersOwn } from './newest-first.js'
 
-/** A cell to resend, or a whole name if `author` is null. `until` is the log's end at that time. */
-type Resend = { name: Name; author: Author | null; part: string; until: number }
+/**
+ * A cell to resend, or a whole name if `author` is null. `until` is the log's end at that time.
+ * `isDropped` marks a name that `addIfDropped` has added.
+ */
+type Resend = { name: Name; author: Author | null; part: string; until: number; isDropped?: true }
 
 export class Resends {
   /** Cells by row, and whole names by negative id. */
@@ -46,22 +50,35 @@ export class Resends {
    * their cells, but none that has not expired. Its vector goes on covering such cells.
    */
   addIfDropped(name: Name): void {
-    const { number, peer, synced, replica: { clock, limits } } = this.session
+    const { number, peer, synced, replica: { clock, lifetimes, limits } } = this.session
     if (synced) return this.checked.clear()
     const { twin } = name
     if ((twin === undefined && name.size === 1) || this.checked.has(name.id)) return
     const names = twin === undefined ? [name] : [name, twin]
     const value = names.find(({ kind }) => isDeletable(kind))
     for (const { id } of names) this.checked.add(id)
+    if (value === undefined) return
+    const has = (one: Name, test: (cell: Change) => boolean): boolean => one.someCells(1, test).length > 0
     // What the peer has just sent may belong to a value that it has started from empty.
-    const isHeld = ({ author, seq, from }: Change): boolean => from !== number && peer?.covers(author, seq) === true
+    const isHeld = (cell: Change): boolean => cell.from !== number && this.isCovered(cell)
     const soon = clock() + limits.skewMsMax
+    const isLive = ({ expire }: Change): boolean => expire !== null && momentOf(expire) > soon
     // A live cell proves nothing about old cells that have come back since.
-    const isKept = (cell: Change): boolean =>
-      cell.expire !== null && momentOf(cell.expire) > soon && cell.arrival > (cell.name.expiry?.oldCellArrival ?? 0) &&
-      isHeld(cell)
-    if (value === undefined || value.someCells(1, isKept).length > 0) return
-    if (names.some((one) => one.someCells(1, isHeld).length > 0)) { for (const one of names) this.addName(one) }
+    const isKept = (cell: Change): boolean => isLive(cell) && cell.arrival > (value.expiry?.oldCellArrival ?? 0) && isHeld(cell)
+    if (has(value, (cell) => isKept(cell) && cell.author.host !== peer?.host)) return
+    // A peer that has missed an extension may have written its own cells after it had dropped the others.
+    if (has(value, isKept) && !has(value, (cell) => cell.expire !== null && !this.isCovered(cell))) return
+    if (!names.some((one) => has(one, (cell) => !isLive(cell) && isHeld(cell)))) return
+    // A peer of 0.18.0 tells no time, and does not forward a revival by a duplicate. But it drops nothing before it is over.
+    const isNotOver = (cell: Change): boolean => cell.expire !== null && lifetimes.overAt(value.kind, cell.expire) > soon
+    const setter = peer?.clock === null ? value.expiry?.lastSetBy : null
+    if (setter != null && has(value, (cell) => isNotOver(cell) && isHeld(cell))) this.addCell(setter)
+    this.waiting.set(-value.id, { name: value, author: null, part: '', until: this.log.end, isDropped: true })
+  }
+
+  /** Whether the peer's version vector covers a change. */
+  isCovered({ author, seq }: Change): boolean {
+    return this.session.peer?.covers(author, seq) === true
   }
 
   search(isMeant: (name: Name) => boolean): void {
@@ -82,7 +99,7 @@ export class Resends {
   private *takeAll(): Generator<Change | null, void, undefined> {
     for (const [key, resend] of this.waiting) {
       this.waiting.delete(key)
-      yield* this.cellsOf(resend)
+      yield* resend.isDropped ? this.coveredFirst(resend) : this.cellsOf(resend)
     }
     const search = this.scan
     if (search === null) return
@@ -90,6 +107,23 @@ export class Resends {
     for (const name of this.log.names) {
       if (search.isMeant(name)) yield* this.cellsOf({ name, author: null, part: '', until: search.until })
       else yield null
+    }
+  }
+
+  /**
+   * Yields a name's markers and cells, first those that the peer's vector covers. The session may end at any
+   * frame, and the next one takes a live cell at the peer as proof that the peer has the older ones.
+   * The peer's own changes keep their place in the catch-up, if it lacks them.
+   */
+  private *coveredFirst(resend: Resend): Generator<Change | null, void, undefined> {
+    const { kind, text } = resend.name
+    const isLacking = (cell: Change): boolean => !this.isCovered(cell) && !isPeersOwn(cell.author, this.session.peer)
+    for (const isDue of [(cell: Change) => this.isCovered(cell), isLacking]) {
+      for (const one of [markerKindOf(kind), kind]) {
+        const name = this.log.names.find(one, text)
+        if (name === undefined) continue
+        for (const cell of this.cellsOf({ ...resend, name })) yield cell !== null && isDue(cell) ? cell : null
+      }
     }
   }
 

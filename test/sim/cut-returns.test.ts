@@ -1,0 +1,23 @@
+/**
+ * Tests that a returning host gets all of a value that others have kept alive, wherever its catch-up is cut.
+ */
+import test from 'tape'
+import { faultsOfCutReturns, type Return } from './cut-returns.js'
+
+const cases: Record<string, Omit<Return, 'kind'>> = {
+  'each change has its own frame': {},
+  'a frame has a few changes': { batchBytes: 250 },
+  'both hosts then restart': { restarts: true },
+  'the host has written to it offline': { writesFirst: true },
+  'the host forwards it over the line that is cut': { leaf: 'is cut' },
+  'the host still held it, and has a peer that is about to drop it': { leaf: 'stays connected', awayMinutes: 70 }
+}
+
+for (const kind of ['counter', 'set'] as const) {
+  for (const [when, plan] of Object.entries(cases)) {
+    test(`has all of a ${kind} after a cut catch-up when ${when}`, (t) => {
+      t.deepEqual(faultsOfCutReturns({ kind, ...plan }), [])
+      t.end()
+    })
+  }
+}
