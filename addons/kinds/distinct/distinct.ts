@@ -3,7 +3,7 @@
  * have added.
  */
 import { shown } from '../../../lib/base/errors.js'
-import { DistinctKind, estimateOf, markOf } from './distinct-kind.js'
+import { DistinctKind, estimateOf, markOf, type Mark } from './distinct-kind.js'
 import type { StoreKind } from '../../../lib/host/store/added-kinds.js'
 import { Handle } from '../../../lib/host/store/handles/handle.js'
 import type { WriteOptions } from '../../../lib/host/store/handles/handle.js'
@@ -40,8 +40,12 @@ export class Distinct extends Handle<DistinctKind, number> {
   /** @internal Counts all strings in one write, or none. */
   addAll(texts: readonly string[], options?: WriteOptions): void {
     const [until, marks, name] = [this.beginWrite(options), texts.map(markOf), this.found()]
-    if (marks.some((mark) => this.kind.lacks(name, mark))) this.put('', this.kind.with(this.knownForWrite(until), marks), until)
+    if (marks.some((mark) => this.kind.lacks(name, mark))) this.putMarks(marks, until)
     else this.extendTo(until)
+  }
+
+  private putMarks(marks: readonly Mark[], until: Expire): void {
+    this.put('', this.kind.with(this.knownForWrite(until, this.putMarks, marks), marks), until)
   }
 }
 

@@ -4,14 +4,14 @@
  */
 import * as fc from 'fast-check'
 import test from 'tape'
-import type { Store } from '../../../../index.js'
+import { link, type Store, type StoreOptions } from '../../../../index.js'
 import { together } from '../../../../lib/host/store/dry-run.js'
-import type { SetKind } from '../../../../lib/protocol/kinds/set.js'
 import { Clock } from '../../../support/clock.js'
 import { holds } from '../../../support/property.js'
 import { join, storeAt } from '../../../support/stores.js'
 import { thrown } from '../../../support/thrown.js'
 import { slow } from '../../../support/slow.js'
+import { visitsOf } from '../../../support/work.js'
 
 type Group = { name: string; clear: boolean; remove: string[]; add: string[] }
 
@@ -135,21 +135,105 @@ test('makes no write of a batch when the reset of an expired counter takes the s
   t.end()
 })
 
-test('plans the clear of an expired set once when a batch adds many elements', (t) => {
+/** A store whose set `tags` has expired with the elements of `old`. */
+function withExpiredSet(old: Iterable<string>, limits: StoreOptions['limits'] = {}): Store {
   const clock = new Clock()
-  const store = storeAt(clock, 'a', { expireDefault: 1_000 })
-  store.set('tags').add('old')
+  const store = storeAt(clock, 'a', { expireDefault: 1_000, limits })
+  for (const one of old) store.set('tags').add(one)
   clock.run(2_000)
-  const kind = store.replica.kind('set') as SetKind
-  const emptying = kind.emptying.bind(kind)
-  let plans = 0
-  kind.emptying = (...given) => {
-    plans += 1
-    return emptying(...given)
+  return store
+}
+
+test('accepts a batch of adds to an expired set exactly when its elements fit beside one clear', (t) => {
+  for (const limits of [{ cellsMax: 4 }, { elementsMax: 3 }]) {
+    for (const [added, code, value] of [['axy', null, 'axy'], ['bcax', 'ERR_FULL', 'abc']] as const) {
+      const store = withExpiredSet('abc', limits)
+      const tags = store.set('tags')
+      const refusal = thrown(() => together(store, () => [...added].map((one) => tags.add(one))))
+      tags.extend('never')
+      t.deepEqual([refusal, tags.values().join('')], [code, value])
+    }
   }
-  together(store, () => {
-    for (const element of ['a', 'b', 'c']) store.set('tags').add(element)
-  })
-  t.deepEqual([store.set('tags').values(), plans], [['a', 'b', 'c'], 1])
+  t.end()
+})
+
+test('does not visit the old elements for each add when a batch adds many to an expired set', (t) => {
+  const elementsOf = (length: number): string[] => Array.from({ length }, (_, i) => `e${i}`)
+  const [few, many] = [1, 20].map((length) => {
+    const store = withExpiredSet(elementsOf(500))
+    return visitsOf(() => together(store, () => elementsOf(length).map((one) => store.set('tags').add(one))))
+  }) as [number, number]
+  t.ok(many < 2 * few, `${few} steps for one add, and ${many} for twenty`)
+  t.end()
+})
+
+/** Checks that a write throws `code`, and that the store has the same changes and has reported nothing. */
+function refuses(t: test.Test, store: Store, code: string, write: () => unknown): void {
+  const heard: unknown[] = []
+  const before = [store.statistics().cells, store.explain('old')]
+  store.on('change', (change) => heard.push(change))
+  t.deepEqual([thrown(write), heard, store.statistics().cells, store.explain('old')], [code, [], ...before])
+}
+
+test('keeps an expired counter for extend when a count is out of range', (t) => {
+  const clock = new Clock()
+  const [store, peer] = [storeAt(clock, 'a', { expireDefault: 1_000 }), storeAt(clock, 'b')]
+  link(store, peer)
+  store.counter('old').increment(50)
+  clock.run(2_000)
+  refuses(t, store, 'ERR_RANGE', () => store.counter('old').increment(Number.MAX_SAFE_INTEGER))
+  clock.run(1_000)
+  peer.counter('old').extend('never')
+  clock.run(1_000)
+  t.deepEqual([store.counter('old').value, peer.counter('old').value], [50, 50])
+  t.end()
+})
+
+test('keeps an expired set for extend when an add does not fit', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { expireDefault: 1_000, limits: { cellsMax: 1 } })
+  store.set('old').add('kept')
+  clock.run(2_000)
+  for (const element of ['new', 'kept']) refuses(t, store, 'ERR_FULL', () => store.set('old').add(element))
+  store.set('old').extend('never')
+  t.deepEqual(store.set('old').values(), ['kept'])
+  t.end()
+})
+
+test("keeps a peer's expired set when its clear frees none of this host's own quota for an add", (t) => {
+  const clock = new Clock()
+  const [store, peer] = [storeAt(clock, 'a', { limits: { authorBytesMax: 4_000 } }), storeAt(clock, 'b')]
+  link(store, peer)
+  for (const one of 'abcdef') peer.set('old').add(one, { expire: clock.date() + 1_000 })
+  for (let i = 0; thrown(() => store.counter(`c${i}`).increment()) === null;) i += 1
+  clock.run(2_000)
+  refuses(t, store, 'ERR_FULL', () => store.set('old').add('new', { expire: 'never' }))
+  t.end()
+})
+
+test('keeps an expired name that no peer has seen when a write to it does not fit', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { expect: ['away'], limits: { cellsMax: 3 } })
+  // The store notices its absence when this name expires.
+  store.counter('first').increment(1, { expire: clock.date() + 1_000 })
+  clock.run(2_000)
+  store.counter('lasting').increment()
+  store.counter('old').increment(50, { expire: clock.date() + 1_000 })
+  // The tombstone takes the store beyond its limit.
+  store.delete({ kind: 'counter', name: 'lasting' })
+  clock.run(2_000)
+  for (const n of [1, 0]) refuses(t, store, 'ERR_FULL', () => store.counter('old').increment(n, { expire: 'never' }))
+  store.counter('old').extend('never')
+  t.equal(store.counter('old').value, 50)
+  t.end()
+})
+
+test("starts a peer's expired counter again in a full store", (t) => {
+  const clock = new Clock()
+  const [store, peer] = [storeAt(clock, 'a', { limits: { cellsMax: 1 } }), storeAt(clock, 'b')]
+  link(store, peer)
+  peer.counter('old').increment(50, { expire: clock.date() + 1_000 })
+  clock.run(2_000)
+  t.equal(store.counter('old').increment(1, { expire: 'never' }).value, 1)
   t.end()
 })
