@@ -57,6 +57,24 @@ test('agrees on all cells when a covered reset replaces the quote with which its
   t.end()
 })
 
+test('brings no expired count back when a counter that was reset starts again just before hosts drop it', (t) => {
+  const clock = new Clock()
+  const stores = hostsOf(clock, 3)
+  const [hub, counting, resetting] = stores as [Store, Store, Store]
+  for (const store of [counting, resetting]) link(store, hub)
+  const expire = clock.date() + 10_000
+  counting.counter('n').increment(5, { expire })
+  clock.run(1_000)
+  resetting.counter('n').reset()
+  clock.run(expire + 31.5 * 60_000 - clock.date())
+  for (const store of [hub, counting]) {
+    store.counter('n').increment(1, { expire: clock.date() + hour })
+    clock.run(1_000)
+  }
+  t.deepEqual(stores.map((store) => store.counter('n').value), [2, 2, 2])
+  t.end()
+})
+
 test('hides no count of a name that is used again when an absent host brings back a quote that its writer has dropped', (t) => {
   const clock = new Clock()
   const [hub, ann, bob, away] = storesAt(clock, 'hub', 'ann', 'bob', 'away')
