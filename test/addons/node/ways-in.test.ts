@@ -295,6 +295,21 @@ test('judges only the new vote when a store starts an expired counter again, alo
   t.end()
 })
 
+test('keeps a store without the right relay coherent when it starts a counter again just before hosts drop it', (t) => {
+  for (const earlierUses of [1, 2]) {
+    const { clock, hub, visitor, refusals } = timedVisit({ write: true, expire: true, relay: false })
+    for (let i = 0; i < earlierUses; i += 1) {
+      hub.counter('votes').increment(5, { expire: clock.date() + 10_000 })
+      clock.run(20_000)
+    }
+    clock.run(31 * 60_000)
+    visitor.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
+    clock.run(120_000)
+    t.deepEqual([hub.counter('votes').value, visitor.counter('votes').value, visitor.coherent, refusals], [1, 1, true, []])
+  }
+  t.end()
+})
+
 test('refuses a restart of a counter when its quote would undo a reset', (t) => {
   const { clock, hub, refusals } = timedVisit({ write: ({ name }) => name === 'mine', expire: true })
   const expire = clock.date() + 60_000
