@@ -7,6 +7,7 @@ import { DistinctKind, estimateOf, markOf, type Mark } from './distinct-kind.js'
 import type { StoreKind } from '../../../lib/host/store/added-kinds.js'
 import { Handle } from '../../../lib/host/store/handles/handle.js'
 import type { WriteOptions } from '../../../lib/host/store/handles/handle.js'
+import type { Expire } from '../../../lib/protocol/log/expire-time.js'
 
 /**
  * A handle on one distinct count. Creating it writes nothing.
