@@ -17,6 +17,9 @@ const headerCallsMax = 1_000
 
 type Call = [identity: Identity, isFollowed: boolean]
 
+/** The identities that had data before an import, and the calls that it has applied. An appended export may replace those calls. */
+export type ImportedCalls = { stored: ReadonlySet<Identity>; applied: Map<Identity, boolean> }
+
 export class SignedExport {
   constructor(
     private readonly replica: Replica,
@@ -35,18 +38,20 @@ export class SignedExport {
     }))
   }
 
+  /** Call it before an import's first line. */
+  beginImport(): ImportedCalls {
+    return { stored: this.storedIdentities(), applied: new Map() }
+  }
+
   /**
    * Applies the field `calls` of a header to the identities that are new to this host: it has made no
-   * decision about them, and has none of their data. An export may be older than either.
-   *
-   * `applied` has the calls that this import has applied so far. An appended export may replace those.
+   * decision about them, and had none of their data before the import. An export may be older than either.
    */
-  async applyCalls(field: unknown, applied: Map<string, boolean>): Promise<void> {
+  async applyCalls(field: unknown, { stored, applied }: ImportedCalls): Promise<void> {
     const { identity, calls, cryptography, hasGraph } = this.options
     const [some, signature] = Array.isArray(field) ? field as unknown[] : []
     if (hasGraph === true || !isSignature(signature)) return
     if (!await new Promise((resolve) => cryptography.verify(identity, this.textOf(some), signature, resolve))) return
-    const stored = this.storedIdentities()
     for (const [other, isFollowed] of some as Call[]) {
       const isImported = applied.has(other) && applied.get(other) === calls.all.get(other)
       if (stored.has(other) || (calls.hasDecided(other) && !isImported)) continue

@@ -97,6 +97,20 @@ test('restores the later call, and the data, when an export is appended to an ol
   t.equal(restored.counter('n').value, 1)
 })
 
+for (const how of ['a call', 'all']) {
+  test(`restores a block when it is appended to an export with the data of a person who was followed by ${how}`, async (t) => {
+    const clock = new Clock()
+    const options = how === 'all' ? {} : { follow: [] }
+    const [first, restored] = [hostOf(clock, ann, options), hostOf(clock, ann, options)]
+    if (how === 'a call') first.me.follow(eve.id)
+    countAfterEve(clock, first)
+    const older = await chunksOf(first)
+    first.me.block(eve.id)
+    await restored.importFrom([...older, ...await chunksOf(first)])
+    t.equal(countAfterEve(clock, restored), 0)
+  })
+}
+
 test('keeps a call that the application makes between two appended exports', async (t) => {
   const clock = new Clock()
   const [host, blocking] = [hostOf(clock, ann, { follow: [] }), await exportWith('block')]
