@@ -142,6 +142,12 @@ export class LoadedStore {
     return !ownWrites(this.core.replica).isEmpty
   }
 
+  /** Whether the room keeps counts of this host that are over, until it has been in sync with a peer. */
+  get hasKeptCounts(): boolean {
+    const { absence, lifetimes, own } = this.core.replica
+    return lifetimes.size > 0 && own.series.last(({ name }) => lifetimes.isOver(name) && absence.keeps(name)) !== undefined
+  }
+
   /** Whether the journal has deleted values, which a close removes. */
   get hasDeleted(): boolean {
     return this.core.replica.writer?.scrubber.hasDeleted === true

@@ -61,8 +61,8 @@ class Host {
     this.machine.process.kill()
   }
 
-  connect(id?: string): Wire {
-    const { pub, time } = this.scene
+  connect(id?: string, pub = this.scene.pub): Wire {
+    const { time } = this.scene
     const options = { id, onEnd() {} }
     const { rooms } = this
     const near = rooms instanceof Groups ? rooms.createStream(options) : rooms.createStream({ ...options, want: true })
@@ -214,6 +214,20 @@ test("keeps a group's unsent counts when new processes open it without any strea
     await scene.ann.read(70 * second)
   }
   t.deepEqual(await scene.end(), [124, 124])
+})
+
+test('frees its own expired counts when a pub that wants the room from another pub loads it for a visitor', async (t) => {
+  const scene = await Scene.start('plain')
+  const { pub, ann, bob, time } = scene
+  const wire = pub.connect('ann', ann)
+  await pub.count(100)
+  await bob.count(1)
+  await time.run(90 * minute)
+  await bob.read()
+  await time.run(5 * minute)
+  wire.cut()
+  t.equal(await pub.cells(), 0)
+  await scene.end()
 })
 
 test('frees its own expired counts, and starts from empty, when a host only serves rooms', async (t) => {

@@ -177,6 +177,10 @@ export class Streams {
     if (!this.hasPeers) return
     this.#watchPeers(name)
     this.reviewPeers(name)
+    // A peer with an equal digest gets no session, and only a session frees such counts.
+    const room = this.#context.cache.find(name)
+    if (room === undefined || room.peerVisits === 0 || room.store?.hasKeptCounts !== true) return
+    for (const end of this.#wanting) end.news(name)
   }
 
   /** Begins the sessions of a room that the application has opened, at once: it may write and close in this turn. */
