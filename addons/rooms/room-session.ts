@@ -199,13 +199,14 @@ export class RoomSession {
   }
 
   private isAcknowledged(session: Session): boolean {
-    const { synced, peer, withholds, refusedByPeer, sender, counts, replica: { log } } = session
+    const { synced, peer, withholds, refusedByPeer, sender, counts, replica: { lifetimes, log } } = session
     if (!synced || peer === null) return false
     if (peer.holdsAll) return true
     if (!sender.drained || refusedByPeer.size > 0) return false
     // A peer never acknowledges what it may not read. But it has received the catch-up, so one
     // session without later changes is enough.
     if (withholds) return counts.changesOut === 0 || log.end === this.#endAtBegin
-    return this.writes.isDelivered(() => true)
+    // Nor does it acknowledge a name that is over, which a cut-off host may keep.
+    return this.writes.isDelivered(({ name }) => !lifetimes.isOver(name))
   }
 }

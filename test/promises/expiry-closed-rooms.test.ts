@@ -230,6 +230,22 @@ test('frees its own expired counts when a pub that wants the room from another p
   await scene.end()
 })
 
+test("finishes a visitor's sync when a pub keeps expired counts, because the pub that it dials is down", async (t) => {
+  const scene = await Scene.start('plain')
+  const { pub, bob, time } = scene
+  await pub.restart(true)
+  bob.connect('pub')
+  await pub.count(100)
+  await bob.count(1)
+  await time.run(90 * minute)
+  await bob.read()
+  await bob.restart()
+  bob.connect('pub')
+  await time.run(2 * minute)
+  t.deepEqual((bob.rooms as Rooms).pending(), [])
+  await scene.end()
+})
+
 test('frees its own expired counts, and starts from empty, when a host only serves rooms', async (t) => {
   const scene = await Scene.start('plain')
   const { pub, bob, time } = scene
