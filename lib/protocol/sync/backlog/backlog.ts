@@ -171,8 +171,14 @@ export class Backlog {
   /** Resends a change regardless of the peer's vector, unless the peer sends a newer one first. */
   resend(change: Change): void {
     const { expiry, kind } = change.name
-    if (expiry !== null && expiry.expire !== change.expire && twinKindOf(kind) !== null) this.dropped.addCell(change)
+    const isOutlived = expiry !== null && expiry.expire !== change.expire && twinKindOf(kind) !== null
+    if (isOutlived && this.session.replica.nameRules.believesKnown) this.dropped.addCell(change)
     else this.resends.addCell(change)
+  }
+
+  /** Like `resend`, for a cell whose value has been revived without a new change. */
+  resendRevived(cell: Change): void {
+    this.dropped.addRevival(cell)
   }
 
   /** Like `resend`, for all cells of a name. */
@@ -182,7 +188,7 @@ export class Backlog {
 
   /** Like `resendName`, if the peer has been away and may have dropped the name. */
   resendIfDropped(name: Name): void {
-    this.dropped.addIfDropped(name)
+    this.dropped.addIfDropped(name, this.resends)
   }
 
   /** Like `resendName`, for all names that pass a test. It replaces a call that still waits. */
@@ -325,7 +331,7 @@ export class Backlog {
    * not fit, the frame is full, and the next frames bring the rest.
    */
   private put(change: Change, batch: Batch): void {
-    if (change.name.expiry !== null) this.dropped.addIfDropped(change.name)
+    if (change.name.expiry !== null) this.dropped.addIfDropped(change.name, this.resends)
     if (this.dropped.isEmpty) return this.add(change, batch, true)
     this.dropped.addCell(change)
     // The cursor may pass the change before it is in a frame, so no other session may reuse this one.

@@ -13,9 +13,12 @@ import { isPeersOwn } from './newest-first.js'
 
 /**
  * A cell to resend, or a whole name if `author` is null. `until` is the log's end at that time.
- * `isDropped` marks a name that `addIfDropped` has added.
+ * `isDropped` marks a name that `addIfDropped` has added, and `isRevival` a cell of `addRevival`.
  */
-type Resend = { name: Name; author: Author | null; part: string; until: number; isDropped?: true }
+type Resend = { name: Name; author: Author | null; part: string; until: number; isDropped?: true; isRevival?: true }
+
+/** A value with more cells may not get through a line that breaks every few kilobytes. */
+const smallCellsMax = 32
 
 export class Resends {
   /** Cells by row, and whole names by negative id. */
@@ -41,6 +44,11 @@ export class Resends {
     this.waiting.set(row, { name, author, part, until: this.log.end })
   }
 
+  /** Adds a cell that only has to tell its value's expiry. */
+  addRevival({ name, author, part, row }: Change): void {
+    if (!this.waiting.has(row)) this.waiting.set(row, { name, author, part, until: this.log.end, isRevival: true })
+  }
+
   addName(name: Name): void {
     this.waiting.set(-name.id, { name, author: null, part: '', until: this.log.end })
   }
@@ -48,9 +56,12 @@ export class Resends {
   /**
    * During a catch-up, adds a name and its markers if the peer may have dropped them: it was sent some of
    * their cells, but none that has not expired. Its vector goes on covering such cells.
+   *
+   * These resends hold up all other changes, and start again after each break. So a large value that is
+   * not over at the peer goes to `later`, which follows the catch-up.
    */
-  addIfDropped(name: Name): void {
-    const { number, peer, synced, replica: { clock, lifetimes, limits } } = this.session
+  addIfDropped(name: Name, later: Resends): void {
+    const { number, peer, synced, replica: { clock, lifetimes, limits, nameRules } } = this.session
     if (synced) return this.checked.clear()
     const { twin } = name
     if ((twin === undefined && name.size === 1) || this.checked.has(name.id)) return
@@ -67,10 +78,18 @@ export class Resends {
     const isKept = (cell: Change): boolean => isLive(cell) && cell.arrival > (value.expiry?.oldCellArrival ?? 0) && isHeld(cell)
     if (has(value, (cell) => isKept(cell) && cell.author.host !== peer?.host)) return
     // A peer that has missed an extension may have written its own cells after it had dropped the others.
-    if (has(value, isKept) && !has(value, (cell) => cell.expire !== null && !this.isCovered(cell))) return
+    // A large value is worth a guess: if one of them arrived before that extension, it had missed none.
+    const isLarge = value.size > smallCellsMax
+    const keptFrom = value.someCells(Infinity, isKept).reduce((first, { arrival }) => Math.min(first, arrival), Infinity)
+    const isMissed = (cell: Change): boolean =>
+      cell.expire !== null && !this.isCovered(cell) && (!isLarge || cell.arrival < keptFrom)
+    if (keptFrom < Infinity && !has(value, isMissed)) return
     if (!names.some((one) => has(one, (cell) => !isLive(cell) && isHeld(cell)))) return
-    // A peer of 0.18.0 tells no time, and does not forward a revival by a duplicate. But it drops nothing before it is over.
     const isNotOver = (cell: Change): boolean => cell.expire !== null && lifetimes.overAt(value.kind, cell.expire) > soon
+    // A group's member would take the old cells for over, unless a new one came first.
+    if (!nameRules.believesKnown || (isLarge && has(value, (cell) => isNotOver(cell) && isHeld(cell) && !isKept(cell))))
+      return names.forEach((one) => later.addName(one))
+    // A peer of 0.18.0 tells no time, and does not forward a revival by a duplicate. But it drops nothing before it is over.
     const setter = peer?.clock === null ? value.expiry?.lastSetBy : null
     if (setter != null && has(value, (cell) => isNotOver(cell) && isHeld(cell))) this.addCell(setter)
     this.waiting.set(-value.id, { name: value, author: null, part: '', until: this.log.end, isDropped: true })
@@ -99,7 +118,8 @@ export class Resends {
   private *takeAll(): Generator<Change | null, void, undefined> {
     for (const [key, resend] of this.waiting) {
       this.waiting.delete(key)
-      yield* resend.isDropped ? this.coveredFirst(resend) : this.cellsOf(resend)
+      if (resend.isDropped) yield* this.coveredFirst(resend)
+      else yield* resend.isRevival ? this.revival(resend) : this.cellsOf(resend)
     }
     const search = this.scan
     if (search === null) return
@@ -111,20 +131,35 @@ export class Resends {
   }
 
   /**
-   * Yields a name's markers and cells, first those that the peer's vector covers. The session may end at any
-   * frame, and the next one takes a live cell at the peer as proof that the peer has the older ones.
+   * Yields a name's markers, so that no deleted count shows, and then its cells, first those that the peer's
+   * vector covers. The session may end at any frame, and the next one takes a live cell at the peer as proof
+   * that the peer has the older ones.
    * The peer's own changes keep their place in the catch-up, if it lacks them.
    */
   private *coveredFirst(resend: Resend): Generator<Change | null, void, undefined> {
-    const { kind, text } = resend.name
-    const isLacking = (cell: Change): boolean => !this.isCovered(cell) && !isPeersOwn(cell.author, this.session.peer)
-    for (const isDue of [(cell: Change) => this.isCovered(cell), isLacking]) {
-      for (const one of [markerKindOf(kind), kind]) {
-        const name = this.log.names.find(one, text)
-        if (name === undefined) continue
-        for (const cell of this.cellsOf({ ...resend, name })) yield cell !== null && isDue(cell) ? cell : null
-      }
+    for (const kind of [markerKindOf(resend.name.kind), resend.name.kind]) {
+      yield* this.cellsWhere(resend, kind, (cell) => this.isCovered(cell))
+      yield* this.cellsWhere(resend, kind, (cell) => this.isLacking(cell))
     }
+  }
+
+  /** Yields a revived cell behind its value's new markers. It is needless once the change that set the expiry is here. */
+  private *revival(resend: Resend): Generator<Change | null, void, undefined> {
+    const { kind, text } = resend.name
+    if (this.log.names.find(kind, text)?.expiry?.lastSetBy != null) return yield null
+    yield* this.cellsWhere(resend, markerKindOf(kind), (cell) => this.isLacking(cell))
+    yield* this.cellsOf(resend)
+  }
+
+  private isLacking(cell: Change): boolean {
+    return !this.isCovered(cell) && !isPeersOwn(cell.author, this.session.peer)
+  }
+
+  /** Yields the cells that pass a test, of the name with that kind and the text of `resend`. */
+  private *cellsWhere(resend: Resend, kind: string, test: (cell: Change) => boolean): Generator<Change | null, void, undefined> {
+    const name = this.log.names.find(kind, resend.name.text)
+    if (name === undefined) return
+    for (const cell of this.cellsOf({ ...resend, name, author: null })) yield cell !== null && test(cell) ? cell : null
   }
 
   private *cellsOf({ name, author, part, until }: Resend): Generator<Change | null, void, undefined> {
