@@ -120,9 +120,8 @@ class Scene {
     await this.ann.count(20)
   }
 
-  /** Bob counts 4 in an hour, by whose end the counter is over for a host that has missed it. */
+  /** Bob counts 4 in an hour, by whose end the counter is over for a host that has missed it. The pub loads the room for each count. */
   async keepAlive(): Promise<void> {
-    await this.time.wait<Store>(this.pub.rooms.open(this.room))
     for (let i = 0; i < 4; i += 1) {
       await this.bob.count(1)
       await this.time.run(15 * minute)
@@ -202,6 +201,19 @@ for (const mode of ['plain', 'group'] as const) {
     t.equal(await scene.ann.cells(), 0)
     await scene.bob.count(1)
     t.deepEqual(await scene.end(), [1, 1])
+  })
+}
+
+for (const mode of ['plain', 'group'] as const) {
+  test(`adds no expired counts to the next period of a closed ${mode} room`, slow, async (t) => {
+    for (const pauseMs of [ttlMs + 5 * minute, ttlMs + 40 * minute]) {
+      const scene = await Scene.start(mode)
+      await scene.countAndLeave()
+      await scene.bob.count(8)
+      await scene.time.run(pauseMs)
+      await scene.keepAlive()
+      t.deepEqual(await scene.end(), [4, 4])
+    }
   })
 }
 

@@ -19,6 +19,7 @@ import {
   cellKey,
   contentOf,
   earlierKey,
+  endText,
   nameKey,
   sealKey,
   type ContentSource
@@ -176,15 +177,15 @@ export class ImageEncoder {
   }
 
   /** The cells of most names say all about their expiry. The others need their entry. */
-  #addExpiry({ rows, expires, areEnded }: CopiedExpiries, i: number): void {
-    const [expire = null, isEnded = false] = [expires[i], areEnded[i]]
+  #addExpiry({ rows, expires, areEnded, sinces }: CopiedExpiries, i: number): void {
+    const [expire = null, isEnded = false, since = null] = [expires[i], areEnded[i], sinces[i]]
     const { kind, text, row: oldRow } = this.copy.names.at(rows[i] as number)
     const row = this.#names.rowOf(oldRow)
-    const isImplied = row !== noRow && this.#names.twinOf(row) === noRow && !isEnded && expire !== null &&
+    const isImplied = row !== noRow && this.#names.twinOf(row) === noRow && !isEnded && since === null && expire !== null &&
       this.#latestExpireOf(row) === expire
     if (row !== noRow) this.#hasExpiry[row] = 1
     this.#steps += 1
-    if (!isImplied) this.#addEntry([nameKey({ kind, text }), JSON.stringify(isEnded ? [expire] : expire)])
+    if (!isImplied) this.#addEntry([nameKey({ kind, text }), endText(expire, isEnded, since)])
   }
 
   #latestExpireOf(name: number): Expire {

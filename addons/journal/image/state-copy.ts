@@ -22,7 +22,7 @@ import type { KeyValue } from './pieces.js'
 export type CopiedSeals = { numbers: Float64Array; places: Uint8Array; fields: Map<number, SealField | null> }
 
 /** What the journal stores of the expiries in one block of names, as columns. */
-export type CopiedExpiries = { rows: number[]; expires: Expire[]; areEnded: boolean[] }
+export type CopiedExpiries = { rows: number[]; expires: Expire[]; areEnded: boolean[]; sinces: (number | null)[] }
 
 export type StateCopy = {
   /** Read only the changes in `rows`, and the kinds, texts and twins of names. The copy has nothing else. */
@@ -116,12 +116,13 @@ function copyOfCells(block: CellBlock): CellBlock {
 }
 
 function expiriesOf({ first, expiries }: NameBlock): CopiedExpiries {
-  const columns: CopiedExpiries = { rows: [], expires: [], areEnded: [] }
+  const columns: CopiedExpiries = { rows: [], expires: [], areEnded: [], sinces: [] }
   expiries?.forEach((expiry, i) => {
     if (expiry === null) return
     columns.rows.push(first + i)
     columns.expires.push(expiry.expire)
     columns.areEnded.push(expiry.ended !== false)
+    columns.sinces.push(expiry.storedSince)
   })
   return columns
 }
