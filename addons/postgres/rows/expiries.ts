@@ -7,11 +7,20 @@
  * over, which the core decides (`Lifetimes.overAt`).
  */
 import { forEachInSteps, type Work } from '../../../lib/base/slices.js'
-import { latest, type Expire } from '../../../lib/protocol/log/expire-time.js'
+import { latest, momentOf, type Expire } from '../../../lib/protocol/log/expire-time.js'
 import type { Lifetimes } from '../../../lib/protocol/replica/lifetime.js'
 import { fieldsOf, keyOf, type Line, type Row } from './row.js'
 
-export type Use = { readonly kind: string; readonly text: string; readonly beganAt: number; end: Expire }
+export type Use = {
+  readonly kind: string
+  readonly text: string
+  readonly beganAt: number
+  end: Expire
+  /** Like `Expiry.since`, by the rows' times. It is later than `beganAt` if the name was written again after its expiry. */
+  since: number
+  /** Whether the expiry has moved after `since`. */
+  isExtended: boolean
+}
 
 export class LineExpiries {
   /** The latest use of each name that may have an expiry. */
@@ -30,6 +39,11 @@ export class LineExpiries {
           const { text, known } = fieldsOf(line)
           if (!texts.has(text)) return
           const use = this.extend(kind, text, known, at)
+          const since = line[7]
+          if (since !== undefined && known === use.end) {
+            use.since = Math.min(use.since, since)
+            use.isExtended = true
+          }
           this.#useOfLine.set(line, use)
         })
       }
@@ -61,9 +75,14 @@ export class LineExpiries {
     const { lifetimes, uses } = this
     const key = keyOf(kind, text)
     const last = uses.get(key)
+    const fresh: Use = { kind, text, beganAt: at, end, since: at, isExtended: false }
     // A row of an ended use may be committed after the first row of the next use.
-    if (Math.max(at, last?.beganAt ?? at) >= lifetimes.overAt(kind, end)) return { kind, text, beganAt: at, end }
-    const use = last === undefined || at >= lifetimes.overAt(kind, last.end) ? { kind, text, beganAt: at, end } : last
+    if (Math.max(at, last?.beganAt ?? at) >= lifetimes.overAt(kind, end)) return fresh
+    const use = last === undefined || at >= lifetimes.overAt(kind, last.end) ? fresh : last
+    if (latest(use.end, end) !== use.end) {
+      use.isExtended = use.end !== null && at < momentOf(use.end)
+      if (!use.isExtended) use.since = at
+    }
     use.end = latest(use.end, end)
     uses.set(key, use)
     return use

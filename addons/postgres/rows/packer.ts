@@ -51,7 +51,7 @@ export class RowPacker {
   /** Returns rows with these calls and all that the stored state lacks, and enters that there. They may be none. */
   *missing(stored: StoredState, calls: Call[]): Work<string[]> {
     const rows = new RowBuilder(() => this.#head())
-    const [claims, extensions] = yield* this.#addChanges(rows, stored)
+    const [claims, extensions] = yield* this.#addChanges(rows, stored, false)
     const forgotten = this.#takeForgotten(stored)
     const isEmpty = rows.isEmpty && claims.length + extensions.length + calls.length + forgotten.length === 0
     return isEmpty ? [] : rows.end(claims, extensions, calls, forgotten)
@@ -70,7 +70,7 @@ export class RowPacker {
         copied.add(key)
       })
     }
-    const [claims, extensions] = yield* this.#addChanges(rows, stored)
+    const [claims, extensions] = yield* this.#addChanges(rows, stored, true)
     return rows.end(claims, extensions, calls)
   }
 
@@ -80,7 +80,7 @@ export class RowPacker {
   }
 
   /** The claims are taken in the same turn as the last change, so they cover no change that is missing. */
-  *#addChanges(rows: RowBuilder, stored: StoredState): Work<[Claim[], Extension[]]> {
+  *#addChanges(rows: RowBuilder, stored: StoredState, isCompaction: boolean): Work<[Claim[], Extension[]]> {
     const { log, dropQueue, lifetimes } = this.replica
     for (;;) {
       let steps = 0
@@ -88,7 +88,7 @@ export class RowPacker {
         const isDue = !stored.has(change.arrival) && !dropQueue.has(change) && !lifetimes.isOver(change.name)
         stored.pass(change.arrival)
         if (isDue) {
-          const chars = this.#addChange(rows, stored, change)
+          const chars = this.#addChange(rows, stored, change, isCompaction ? change.name.expiry?.storedSince : null)
           steps += 2 + chars / 500
         } else steps += 0.25
         return steps < portionSteps
@@ -103,7 +103,7 @@ export class RowPacker {
   }
 
   /** Returns the length of the line. */
-  #addChange(rows: RowBuilder, stored: StoredState, change: Change): number {
+  #addChange(rows: RowBuilder, stored: StoredState, change: Change, since?: number | null): number {
     const { replica, replica: { signing } } = this
     const { author, seq, name, part, expire, body } = change
     const kind = replica.kind(name.kind)
@@ -111,7 +111,7 @@ export class RowPacker {
     // Every server can seal the changes of the servers' identity again.
     const seal = signing === null || author.id.startsWith(signing.identity) ? undefined : signing.seals.at(change)
     const bodyText = kind.encodeText?.(body) ?? JSON.stringify(kind.encode(body, part))
-    const line = lineText(seq, name.text, part, bodyText, expire, known, seal && signing?.seals.placeOf(change))
+    const line = lineText(seq, name.text, part, bodyText, expire, known, seal && signing?.seals.placeOf(change), since)
     const field = seal?.field ?? undefined
     const headOf = (): RunHead => ({ author: author.id, kind: name.kind, timeline: this.timelineOf(author), seal: field })
     // A seal or a timeline may grow between two slices, and then begins another run.

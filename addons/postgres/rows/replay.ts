@@ -144,12 +144,13 @@ export class RowReplay {
     if (order >= 0) this.stored.noteStored(cell.arrival)
   }
 
-  #takeEnd({ kind, text, end }: Use): void {
+  #takeEnd({ kind, text, end, since, isExtended }: Use): void {
     const { replica: { log, lifetimes }, stored: { ends } } = this
     const name = log.names.find(kind, text)
     const key = keyOf(kind, text)
     if (end === null || name?.isEmpty !== false || this.hasEnded(kind, end)) return
     lifetimes.extend(name, end, null)
+    if (isExtended) lifetimes.restoreSince(name, end, since)
     ends.set(key, latest(end, ends.get(key) ?? null))
   }
 

@@ -11,8 +11,20 @@ import type { Identity } from '../../../lib/protocol/signed/identity.js'
 import type { BoxId } from '../../../lib/protocol/sync/forget-boxes.js'
 import type { SealField } from '../../../lib/protocol/wire/message.js'
 
-/** A change. `known` is its name's expiry at the writing server, and `place` its position in the seal. */
-export type Line = [seq: Seq, text: string, part: string, body: unknown, expire?: Expire, known?: Expire, place?: number]
+/**
+ * A change. `known` is its name's expiry at the writing server, and `place` its position in the seal. A compaction
+ * adds `since` (`Expiry.storedSince`), because it replaces the rows whose times have shown that.
+ */
+export type Line = [
+  seq: Seq,
+  text: string,
+  part: string,
+  body: unknown,
+  expire?: Expire,
+  known?: Expire,
+  place?: number,
+  since?: number
+]
 
 type LineFields = { seq: Seq; text: string; part: string; body: unknown; expire: Expire; known: Expire; place: number }
 
@@ -69,9 +81,11 @@ export function lineText(
   body: string,
   expire: Expire,
   known: Expire,
-  place?: number
+  place?: number,
+  since: number | null = null
 ): string {
-  const rest = place !== undefined ? `,${expire},${known},${place}` : (expire ?? known) === null ? '' : `,${expire},${known}`
+  const last = since !== null ? `,${place ?? 0},${since}` : place !== undefined ? `,${place}` : ''
+  const rest = last === '' && (expire ?? known) === null ? '' : `,${expire},${known}${last}`
   return `[${seq},${JSON.stringify(text)},${JSON.stringify(part)},${body}${rest}]`
 }
 

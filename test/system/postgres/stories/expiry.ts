@@ -2,6 +2,7 @@
  * Stories of names that expire, and of wrong clocks.
  */
 import assert from 'node:assert/strict'
+import pull from 'pull-stream'
 import { modes } from '../../../promises/world/modes.js'
 import { hour, minute } from '../../../promises/world/time.js'
 import { add, allModes, atEach, atNext, broken, count, direct, elements, groupRoom, inRoom } from '../fleet.js'
@@ -33,6 +34,27 @@ async function playAbsence(fleet: Fleet, isCompacted: boolean): Promise<void> {
   if (isCompacted) await inRoom(a, (store) => store.compact())
   await add(away, 'new')
   assert.deepEqual([await elements(away), await fleet.stored()], ['new', 'new'])
+}
+
+/** A user counts offline. A server keeps the counter alive for an hour, from `pauseMs` on, and then another loads the room. */
+async function playLateCounts(fleet: Fleet, pauseMs: number, isCompacted: boolean): Promise<number> {
+  const [server, user] = [await fleet.server(), await fleet.user()]
+  const expiring = () => ({ expire: fleet.now() + 20 * minute })
+  await inRoom(user, (store) => store.counter('n').increment(100, expiring()))
+  await fleet.visit(user, server)
+  const own = await user.open('r')
+  own.counter('n').increment(20, expiring())
+  let unsent = ''
+  await own.exportTo(pull.drain((text: string | Uint8Array) => void (unsent += String(text))))
+  fleet.jumpedMs += pauseMs
+  for (let i = 0; i < 4; i += 1) {
+    await inRoom(server, (store) => store.counter('n').increment(1, expiring()))
+    fleet.jumpedMs += 15 * minute
+  }
+  if (isCompacted) await inRoom(server, (store) => store.compact())
+  const next = await fleet.server()
+  await (await next.open('r')).importFrom(unsent)
+  return count(next)
 }
 
 export const expiry = {
@@ -104,6 +126,13 @@ export const expiry = {
       assert.deepEqual([store.register('ends').value, store.register('lasts').value], [undefined, 'second'], name)
     }
   },
+
+  'accepts late counts of a sliding expiry after a load': async (fleet) =>
+    assert.equal(await playLateCounts(fleet, 0, false), 124),
+  'accepts late counts of a sliding expiry after a compaction': async (fleet) =>
+    assert.equal(await playLateCounts(fleet, 0, true), 124),
+  'adds no late counts to the next use of a name after a load': async (fleet) =>
+    assert.equal(await playLateCounts(fleet, 25 * minute, false), 4),
 
   'brings no ended name back after an absence': (fleet) => playAbsence(fleet, false),
   'brings no ended name back after an absence and a compaction': (fleet) => playAbsence(fleet, true),
