@@ -237,3 +237,32 @@ test("starts a peer's expired counter again in a full store", (t) => {
   t.equal(store.counter('old').increment(1, { expire: 'never' }).value, 1)
   t.end()
 })
+
+test('starts a reset counter that no peer has seen again when dropping its tombstone makes the space', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { expect: ['away'], limits: { cellsMax: 2 } })
+  // The store notices its absence when this name expires.
+  store.counter('first').increment(1, { expire: clock.date() + 1_000 })
+  clock.run(2_000)
+  store.counter('old').increment(50, { expire: clock.date() + 1_000 })
+  store.counter('old').reset()
+  clock.run(2_000)
+  t.equal(thrown(() => store.counter('old').increment(1, { expire: 'never' })), null)
+  t.equal(store.counter('old').value, 1)
+  t.end()
+})
+
+test('starts an expired set again in an almost full store when one clear cannot name all its writers', (t) => {
+  const clock = new Clock()
+  const limits = { removedBytesMax: 200, cellsMax: 12 }
+  const [store, expire] = [storeAt(clock, 'a', { limits }), clock.date() + 10_000]
+  for (let i = 0; i < 10; i += 1) {
+    const peer = storeAt(clock, `writer-with-a-long-name-${i}`, { limits })
+    link(store, peer)
+    peer.set('old').add(`e${i}`, { expire })
+  }
+  clock.run(11_000)
+  t.equal(thrown(() => store.set('old').add('new', { expire: 'never' })), null)
+  t.deepEqual(store.set('old').values(), ['new'])
+  t.end()
+})
