@@ -10,6 +10,8 @@ import { createClient, type Client } from '../../../addons/entries/client.js'
 import { memory, type GossipNode } from '../../../addons/entries/node.js'
 import { createRooms } from '../../../addons/entries/rooms.js'
 import { replicate } from '../../../addons/entries/stream.js'
+import { Chance } from '../../../addons/sim/chance.js'
+import { Shelf } from '../../../addons/sim/journal.js'
 import { endpointsOf, type EndpointFlags } from '../../../cli/host/endpoint-flags.js'
 import { ServedNode } from '../../../cli/host/endpoints.js'
 import { Clock } from '../../support/clock.js'
@@ -307,6 +309,77 @@ test('keeps a store without the right relay coherent when it starts a counter ag
     clock.run(120_000)
     t.deepEqual([hub.counter('votes').value, visitor.counter('votes').value, visitor.coherent, refusals], [1, 1, true, []])
   }
+  t.end()
+})
+
+test("shows the others' new counts in a store that restarted a counter offline, and returns after the hub dropped it", (t) => {
+  const stories = ['alone', 'the hub counts first', 'a rule on amounts', 'a reset', 'a deletion', 'many writes', 'a reload']
+  for (const story of stories) {
+    const write = story === 'a rule on amounts' ? (({ amount = 0 }) => amount > 0) satisfies Rights['write'] : true
+    const { clock, hub } = timedVisit({ write, expire: true, relay: false, delete: false })
+    const shelf = new Shelf(new Chance(1))
+    const open = (): Store => storeAt(clock, 'page', { journal: shelf.open(clock) }).on('refused', ignore)
+    const count = (store: Store, n: number, ms = 36_000_000): void => {
+      store.counter('votes').increment(n, { expire: clock.date() + ms })
+      clock.run(1_000)
+    }
+    let page = open()
+    const stream = hub.createStream({ onEnd: ignore })
+    join(stream, page.createStream({ id: 'hub', onEnd: ignore }))
+    count(hub, 5, 60_000)
+    if (story === 'a reset' || story === 'a deletion') count(page, 2, 60_000)
+    if (story === 'a reset') hub.counter('votes').reset()
+    if (story === 'a deletion') hub.delete({ kind: 'counter', name: 'votes' })
+    clock.run(120_000)
+    stream.source(true, ignore)
+    clock.run(60_000)
+    count(page, 1)
+    // Each overwritten change leaves a gap in the hub's acknowledgements, which list only the last ones.
+    if (story === 'many writes') { for (let i = 0; i < 200; i += 1) page.counter(`other ${i >> 1}`).increment() }
+    if (story === 'a reload') {
+      page.on('undelivered', ignore).close().catch(ignore)
+      clock.run(5_000)
+      page = open()
+    }
+    clock.run(40 * 60_000)
+    if (story === 'the hub counts first') count(hub, 3)
+    join(hub.createStream(), page.createStream({ id: 'hub' }))
+    clock.run(5_000)
+    if (story !== 'the hub counts first') count(hub, 3)
+    t.deepEqual([hub.counter('votes').value, page.counter('votes').value, page.coherent], [4, 4, true], story)
+  }
+  t.end()
+})
+
+test('gives a store the counts that the hub has kept alive when its restart of the counter is refused', (t) => {
+  const { clock, hub, visitor, cut } = timedVisit({ write: isSingleVote, expire: true, relay: false })
+  const other = storeAt(clock, 'other')
+  other.counter('votes').increment(5, { expire: clock.date() + 10_000 })
+  join(hub.createStream(), other.createStream())
+  clock.run(1_000)
+  hub.counter('votes').increment(1, { expire: clock.date() + 10_000 })
+  clock.run(20_000)
+  cut()
+  hub.counter('votes').extend(clock.date() + 3_600_000)
+  visitor.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
+  join(hub.createStream(), visitor.createStream({ id: 'hub' }))
+  clock.run(5_000)
+  t.deepEqual([hub.counter('votes').value, visitor.counter('votes').value, visitor.coherent], [7, 7, true])
+  t.end()
+})
+
+test('keeps the restart of a counter when the hub refuses only another write of the store', (t) => {
+  const { clock, hub, visitor, cut } = timedVisit({ write: ({ name }) => name !== 'forbidden', expire: true, relay: false })
+  hub.counter('votes').increment(5, { expire: clock.date() + 10_000 })
+  clock.run(20_000)
+  cut()
+  visitor.counter('forbidden').increment()
+  visitor.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
+  for (let i = 0; i < 200; i += 1) visitor.counter(`other ${i >> 1}`).increment()
+  visitor.counter('votes').increment()
+  join(hub.createStream(), visitor.createStream({ id: 'hub' }))
+  clock.run(5_000)
+  t.deepEqual([hub.counter('votes').value, visitor.counter('votes').value], [2, 2])
   t.end()
 })
 
