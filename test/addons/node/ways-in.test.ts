@@ -351,6 +351,21 @@ test("shows the others' new counts in a store that restarted a counter offline, 
   t.end()
 })
 
+test('revives no old counts at a host with a slow clock when the hub has refused the quotes of a restart', (t) => {
+  const { clock, hub, visitor, cut } = timedVisit({ write: true, expire: true, relay: false, delete: false })
+  const other = storeAt(clock, 'other', { now: () => clock.date() - 20_000 })
+  join(hub.createStream(), other.createStream())
+  hub.counter('votes').increment(5, { expire: clock.date() + 60_000 })
+  clock.run(120_000)
+  cut()
+  visitor.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
+  clock.run(31 * 60_000 + 5_000)
+  join(hub.createStream(), visitor.createStream({ id: 'hub' }))
+  clock.run(5_000)
+  t.deepEqual([hub, visitor, other].map((store) => store.counter('votes').value), [1, 1, 1])
+  t.end()
+})
+
 test('gives a store the counts that the hub has kept alive when its restart of the counter is refused', (t) => {
   const { clock, hub, visitor, cut } = timedVisit({ write: isSingleVote, expire: true, relay: false })
   const other = storeAt(clock, 'other')
