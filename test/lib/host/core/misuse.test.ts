@@ -257,6 +257,7 @@ const inner = new Set([
   'drop',
   'idOf',
   'tooManyAuthors',
+  'addAt',
   'tryClear',
   'take',
   'sweep',
