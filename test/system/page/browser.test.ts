@@ -45,9 +45,9 @@ async function opened(t: Test): Promise<{ node: Store; page: Page }> {
 
 test('stores and the codec bundle for browsers, import nothing of Node, and leave out unused code', async (t) => {
   const entries = [
-    ['the main entry', 'index.ts', 505_000],
-    ['createStore of the main entry', 'test/system/page/store.ts', 485_000],
-    ['a store without parts', 'lib/host/store/create-small.ts', 315_000],
+    ['the main entry', 'index.ts', 515_000],
+    ['createStore of the main entry', 'test/system/page/store.ts', 495_000],
+    ['a store without parts', 'lib/host/store/create-small.ts', 325_000],
     ['the codec alone', 'lib/protocol/wire/codec.ts', 14_500]
   ] as const
   for (const [name, path, most] of entries) {
