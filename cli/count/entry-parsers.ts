@@ -266,7 +266,8 @@ function indexOfColumn(names: readonly string[], by: string): number {
 function textOf(line: Line, decoder: Decoder, { by, notes }: Plan): string | null {
   const text = decodeLine(line, decoder)
   if (text === null) {
-    const advice = 'If the whole log has another encoding, name it, as in --encoding windows-1252. UTF-16 needs a byte order mark.'
+    const advice =
+      'If the whole log has another encoding, name it, as in --encoding windows-1252. UTF-16 needs a byte order mark.'
     notes.refuse(`some lines are not text in ${decoder.encoding.toUpperCase()}. ${advice}`, line.text.toString())
   } else if (line.isCut && by !== null) {
     notes.once('cut', `some lines are longer than ${lineBytesMax} bytes; only their beginning is read.`, text)
