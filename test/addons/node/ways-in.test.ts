@@ -3,6 +3,7 @@
  */
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
+import pull from 'pull-stream'
 import test, { type Test } from 'tape'
 import { WebSocket, WebSocketServer } from 'ws'
 import { createStore, link, type Authorize, type Rights, type Store } from '../../../index.js'
@@ -395,6 +396,72 @@ test('keeps the restart of a counter when the hub refuses only another write of 
   join(hub.createStream(), visitor.createStream({ id: 'hub' }))
   clock.run(5_000)
   t.deepEqual([hub.counter('votes').value, visitor.counter('votes').value], [2, 2])
+  t.end()
+})
+
+test('keeps the restart of a counter, and hides its name, when a visitor that may not write refuses it', (t) => {
+  for (const read of [true, ({ name }) => name !== 'votes'] satisfies Rights['read'][]) {
+    const clock = new Clock()
+    const hub = storeAt(clock, 'hub', { authorize: ({ host }) => host === 'other' || { read, write: false } })
+    const write: Rights['write'] = ({ name }) => name !== 'forbidden'
+    const visitor = storeAt(clock, 'visitor', { authorize: () => ({ write, expire: true, relay: false, delete: false }) })
+    const other = storeAt(clock, 'other')
+    const [toOther, toVisitor] = [hub.createStream({ onEnd: ignore }), hub.on('refused', ignore).createStream()]
+    let sent = ''
+    const source = pull(toVisitor.source, pull.through((frame) => void (sent += JSON.stringify(frame))))
+    join({ ...toVisitor, source }, visitor.on('refused', ignore).createStream())
+    join(toOther, other.createStream({ onEnd: ignore }))
+    hub.counter('forbidden').increment()
+    other.counter('votes').increment(100, { expire: clock.date() + 10_000 })
+    clock.run(20_000)
+    toOther.source(true, ignore)
+    for (const name of ['votes', 'open']) hub.counter(name).increment(1, { expire: clock.date() + 3_600_000 })
+    clock.run(5_000)
+    join(hub.createStream(), other.createStream())
+    clock.run(5_000)
+    t.deepEqual([hub.counter('votes').value, other.counter('votes').value, sent.includes('votes')], [1, 1, read === true])
+  }
+  t.end()
+})
+
+test('keeps the restart of a counter that one hub has accepted when another hub refuses it', (t) => {
+  for (const isFirstAway of [false, true]) {
+    const rights: Rights = { write: true, expire: true, relay: false, delete: false }
+    const { clock, hub, visitor, cut } = timedVisit(rights)
+    const second = storeAt(clock, 'second', { authorize: () => rights }).on('refused', ignore)
+    hub.counter('votes').increment(5, { expire: clock.date() + 10_000 })
+    clock.run(20_000)
+    visitor.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
+    clock.run(1_000)
+    if (isFirstAway) cut()
+    join(second.createStream(), visitor.createStream({ id: 'second' }))
+    clock.run(5_000)
+    if (isFirstAway) join(hub.createStream(), visitor.createStream({ id: 'hub' }))
+    clock.run(600_000)
+    t.deepEqual([hub, second, visitor].map((store) => store.counter('votes').value), [1, 1, 1])
+  }
+  t.end()
+})
+
+test('keeps the restart of a busy counter when a peer refuses all writes of the store', (t) => {
+  const clock = new Clock()
+  const source = storeAt(clock, 'source', { authorize: () => ({ read: true, write: false }) }).on('refused', ignore)
+  const [store, other] = [storeAt(clock, 'store').on('refused', ignore), storeAt(clock, 'other')]
+  const [toOther, fromSource] = [other.createStream({ onEnd: ignore }), source.createStream()]
+  const delayed: typeof fromSource.source = (abort, cb) =>
+    fromSource.source(abort, (end, frame) => void clock.after(20, () => cb(end, frame)))
+  join({ ...fromSource, source: delayed }, store.createStream())
+  join(toOther, store.createStream({ onEnd: ignore }))
+  other.counter('votes').increment(100, { expire: clock.date() + 10_000 })
+  clock.run(20_000)
+  toOther.source(true, ignore)
+  for (let i = 0; i < 200; i += 1) {
+    store.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
+    clock.run(5)
+  }
+  join(other.createStream(), store.createStream())
+  clock.run(5_000)
+  t.deepEqual([store.counter('votes').value, other.counter('votes').value], [200, 200])
   t.end()
 })
 
