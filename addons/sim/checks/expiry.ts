@@ -9,7 +9,7 @@
  */
 import { latest, momentOf } from '../../../lib/protocol/log/expire-time.js'
 import type { Expire } from '../../../lib/protocol/log/expire-time.js'
-import type { ChangeView } from '../../../lib/host/core/change-view.js'
+import { viewOf, type ChangeView } from '../../../lib/host/core/change-view.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import type { SimHost } from '../host.js'
 import type { Network } from '../network.js'
@@ -56,6 +56,17 @@ class ExpiryCheck {
     const mortal = change.expire !== null || (before?.id === id && before?.mortal === true)
     known.set(key, { id, generation, mortal })
     if (from !== null && before !== undefined && before.id !== id) this.checkRevival(host, change, key, before)
+  }
+
+  /** Watches for the repeated adds of a host's present life. They can set an expiry, but the store reports no change for them. */
+  watchRepeats(host: SimHost): void {
+    const { replica } = host.core
+    host.core.attach({
+      change: (change) => {
+        if (change.from !== 0 || replica.repeats.originOf(change) === undefined) return
+        this.write(host, viewOf(replica, change), JSON.stringify([change.name.kind, change.name.text]))
+      }
+    })
   }
 
   inspect(): void {
@@ -149,7 +160,8 @@ class ExpiryCheck {
 /** Creates the check, which watches the network from now on. */
 export function ends(network: Network, spares: Sparing = none): Check {
   const check = new ExpiryCheck(network, spares)
-  network.watch({ change: (host, change, from) => check.onChange(host, change, from) })
+  for (const host of network.hosts) check.watchRepeats(host)
+  network.watch({ start: (host) => check.watchRepeats(host), change: (host, change, from) => check.onChange(host, change, from) })
   const look = (): void => {
     check.inspect()
     network.clock.after(lookMs, look)
