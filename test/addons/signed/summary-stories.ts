@@ -72,6 +72,25 @@ export const summaryStories = {
       }
     }
   },
+  'acknowledges the changes of an identity when they return between a new follow and the next vector'(): void {
+    const clock = new Clock()
+    const [phone, pub] = equalHosts(clock)
+    const stepped = new SteppedLink(phone, pub)
+    const [fromPhone] = stepped.lanes
+    stepped.free()
+    clock.run(500)
+    fromPhone.hold()
+    phone.me.block(ann.id)
+    phone.me.follow(ann.id)
+    // The phone forgets Ann's empty authors. Only its follow leaves, so the pub's changes create new authors.
+    clock.run(100)
+    fromPhone.deliver()
+    clock.run(100)
+    equal(phone.counter('old').value, sketchAuthorsMin)
+    stepped.free()
+    clock.run(500)
+    equal(pub.peers()[0]?.lag, 0)
+  },
   'takes an acknowledgement back when a block comes between two rounds of symbols'(): void {
     for (let blockStep = 4; blockStep <= 6; blockStep += 1) {
       const clock = new Clock()

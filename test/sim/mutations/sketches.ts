@@ -168,6 +168,14 @@ export const sketchMutations: readonly Mutation[] = [
     ]
   },
   {
+    name: "a forgotten author's entry overwrites that of the same id",
+    story: story('acknowledges the changes of an identity when they return between a new follow and the next vector'),
+    patches: [replace('which restated authors a vector lists', () =>
+      function() {
+        return [...this['restated']]
+      })]
+  },
+  {
     name: 'later follows do not wait for the sketch',
     story: story('takes an acknowledgement back when a block comes between two rounds of symbols'),
     patches: [replace('whether follows wait for a sketch', () => () => false)]

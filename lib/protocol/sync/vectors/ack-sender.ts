@@ -344,7 +344,7 @@ export class AckSender {
     const owed = receipts.takeOwed(moves)
     const moved = distances.size + this.restated.size + owed.length === 0
       ? (peer ?? log).movedSince(moves)
-      : new Set([...(peer ?? log).movedSince(moves), ...distances.keys(), ...this.restated, ...owed])
+      : new Set([...(peer ?? log).movedSince(moves), ...distances.keys(), ...this.restatedInLog(), ...owed])
     if (this.restated.size > 0) this.restated.clear()
     // While the journal cannot be written, report only what it has.
     const authors = isJournaledOnly ? [...moved].filter((author) => writer?.hasHeld(author)) : moved
@@ -352,6 +352,16 @@ export class AckSender {
     this.isAckDue = false
     this.routeRequests.queued()
     return this.entries(authors, receipts, rangesEach)
+  }
+
+  /**
+   * Returns the restated authors that the log has not forgotten since. A forgotten author's id may
+   * have returned as a new `Author`. Both would get the same negative key (`borrowedKey`), and the
+   * old entry would overwrite the acknowledgement of the new one.
+   */
+  private restatedInLog(): Author[] {
+    const { log } = this.session.replica
+    return [...this.restated].filter((author) => log.author(author.id) === author)
   }
 
   /** Returns the current vector entries of these authors. `receipts` may extend them. */
