@@ -30,6 +30,21 @@ test('reports a refusal’s code to the sender, puts both in doubt, and ignores 
   t.end()
 })
 
+test('reports a change that is refused again only when its code differs', (t) => {
+  const { world, probe } = met({ nameBytesMax: 4 })
+  const reportsAfter = (change: object): unknown[] => {
+    probe.say(change)
+    world.run(limits.haveMs)
+    return probe.hear().filter((message) => 'a' in message).map(({ r }) => r)
+  }
+  const invalid = [[-1, 0]]
+  t.deepEqual(reportsAfter(made([1, 'a~1'], [1], ['x'], invalid)), [{ body: 1 }])
+  t.deepEqual(reportsAfter(made(1, [1], ['x'], invalid)), [], 'the same change, as an audit resends it')
+  t.deepEqual(reportsAfter(made(1, [2], ['x'], invalid)), [{ body: 1 }], 'a newer change of that cell')
+  t.deepEqual(reportsAfter(made(1, [2], ['long name'])), [{ name: 1 }], 'the same seq with another code')
+  t.end()
+})
+
 test('forgets a refusal once a newer change of its cell is held', (t) => {
   const world = new World()
   const b = world.host('b')
