@@ -196,12 +196,20 @@ class Town extends History {
     const { listener } = replica as unknown as {
       listener: { change: (change: Change) => void; differ: (session: Session, count: number) => void }
     }
+    // A forgery can make a cell lose, and so be dropped. That cell may return once the forgery is replaced, or with another body.
+    const dropped = new Set<string>()
+    const drop = replica.drop.bind(replica)
+    replica.drop = (change, isExpired) => {
+      dropped.add(cellOf(change))
+      drop(change, isExpired)
+    }
     listener.change = (change) => {
-      const before = seen.get(cellOf(change))
+      const [before, wasDropped] = [seen.get(cellOf(change)), dropped.delete(cellOf(change))]
       seen.set(cellOf(change), copyOf(change))
       if (before === undefined || change.seq > before.seq) return
-      const isGreater = change.seq === before.seq && compared(replica.kind(change.name.kind), change.part, change, before) > 0
-      if (!isGreater) this.faults.push(`${host.name} held seq ${before.seq} at ${keyOf(change)}, then seq ${change.seq}`)
+      const isGreater = compared(replica.kind(change.name.kind), change.part, change, before) > 0
+      if (change.seq === before.seq && (isGreater || (wasDropped && !this.peaceful))) return
+      this.faults.push(`${host.name} held seq ${before.seq} at ${keyOf(change)}, then seq ${change.seq}`)
     }
     listener.differ = (session, count) => {
       if (this.peaceful)
