@@ -3,6 +3,7 @@
  */
 import { positions } from './count.js'
 import { goneGroup, groups } from './groups.js'
+import { history } from './history.js'
 import { image, journals } from './journals.js'
 import { records } from './records.js'
 import { highestStamps, rooms } from './rooms.js'
@@ -23,6 +24,7 @@ export const samples: readonly Sample[] = [
   overwritten,
   signatures,
   followGraph,
+  history,
   records,
   rooms,
   highestStamps,
