@@ -29,7 +29,8 @@ type Player = {
   bus: Bus
   follows: Set<Identity>
   crowd: Person[]
-  backup: ReadonlyMap<string, string> | null
+  /** The journal has the calls of `follow` and `block`, so restoring it also restores the follows. */
+  backup: { entries: ReadonlyMap<string, string>; follows: ReadonlySet<Identity> } | null
   /** Whether a quota has refused a change here. */
   isFull: boolean
 }
@@ -186,23 +187,25 @@ class History {
 
   /** A backup with unconfirmed writes may count them twice, as in a store without timelines. */
   private backUp(player: Player): void {
-    const backup = player.machine.backup()
+    const backup = { entries: player.machine.backup(), follows: new Set(player.follows) }
     if (player.machine.host.replica.unconfirmed?.hasWrites !== true) player.backup = backup
   }
 
   /** Restarts a host: after a pause, in a crash, with lost seals, from a backup, or with nothing. */
   private restart(player: Player): void {
     const { chance } = this
-    const { machine, machine: { shelf, person: { id } }, backup, follows } = player
+    const { machine, machine: { shelf, person: { id } }, backup } = player
     const how = chance.pick(['clean', 'clean', 'crash', 'seals', 'backup', 'backup', 'empty'])
     this.cut(({ ends }) => ends.includes(player))
+    if (how === 'backup' && backup !== null) player.follows = new Set(backup.follows)
+    const { follows } = player
     machine.options = { ...machine.options, follow: [...everyone.filter((one) => follows.has(one.id)), ...player.crowd] }
     if (how !== 'crash') machine.backup()
     const [before, at] = [contentOf(machine.host, '@'), machine.host.now()]
     if (how === 'backup' && backup !== null) this.witness.forked.add(id)
     if (how === 'crash' || how === 'empty') this.crashed.add(id)
     machine.restart(() => {
-      if (how === 'backup' && backup !== null) shelf.putBack(backup, true)
+      if (how === 'backup' && backup !== null) shelf.putBack(backup.entries, true)
       if (how === 'empty') shelf.putBack(new Map(), false)
       if (how === 'seals') shelf.lose((key) => key[0] === 'z' && chance.odds(0.3))
     })

@@ -75,6 +75,19 @@ test('forgets a follow, but no block, once a start has a list that agrees', (t) 
   t.end()
 })
 
+test('returns to the follows and blocks of a backup when that backup is restored', (t) => {
+  const scene = new Scene({ follow: [bob] })
+  scene.me.follow(carl.id)
+  scene.me.block(bob.id)
+  const backup = scene.machine.backup()
+  scene.me.block(carl.id)
+  scene.me.follow(bob.id)
+  t.equal(scene.sync(), 1)
+  scene.machine.restore(backup)
+  t.equal(scene.sync(), 10)
+  t.end()
+})
+
 test('keeps a follow when the list of its start had that identity too', (t) => {
   const scene = new Scene({ follow: [bob] })
   scene.me.follow(bob.id)
