@@ -452,6 +452,18 @@ function isOverwritten(cell: Fact, at: ModelHost): boolean {
     )
 }
 
+/** Whether a cell's name is over, but not yet new. Its host still keeps the cell, and no other host accepts it (lifetime.ts). */
+function isResting({ kind, name }: Fact, at: ModelHost): boolean {
+  return at.replica.lifetimes.phase(at.find(kind, name)) === 'resting'
+}
+
+/** Lets the time pass for which a resting name is kept, and reports the cells of `places` that are left. */
+function leftAfterRest(places: ReadonlySet<string>, host: ModelHost): string[] {
+  clock.now += host.replica.limits.skewMsMax
+  host.replica.sweep()
+  return host.live().filter((cell) => places.has(placeOf(cell))).map((cell) => `${JSON.stringify(cell)} is never dropped`)
+}
+
 /** What an honest host, once it was joined with another, holds otherwise than that one. */
 function differences(other: ModelHost, tree: Tally): string[] {
   const { replica } = other
@@ -472,11 +484,14 @@ function differences(other: ModelHost, tree: Tally): string[] {
   const places = sessions[1].refusals.counts.size > 0
     ? [...there.keys()].filter((place) => here.has(place) || !overwritten.has(place))
     : new Set([...here.keys(), ...there.keys()])
-  const faults = [...places].filter((place) => here.get(place) !== there.get(place)).map((place) =>
+  // The honest host may lack a resting cell, but then the other host must drop that cell in time.
+  const resting = new Set(other.live().filter((cell) => isResting(cell, other)).map(placeOf).filter((place) => !here.has(place)))
+  tree.count('resting cells', resting.size)
+  const faults = [...places].filter((place) => here.get(place) !== there.get(place) && !resting.has(place)).map((place) =>
     `${here.get(place)} is not ${there.get(place)}`
   )
   for (const session of sessions) session.end(null)
-  return [...faults, ...inconsistencies(honest), ...inconsistencies(other)]
+  return [...faults, ...inconsistencies(honest), ...inconsistencies(other), ...leftAfterRest(resting, other)]
 }
 
 /** Tells so many frames gone wrong, to one victim after the other. */
