@@ -6,6 +6,7 @@ import { afterForged, forgedUnder, heardBehindRelay } from '../../../sim/forgery
 import { faultsIn, seedsOf, toldOf } from '../../../sim/seeds.js'
 import { theftHistory } from '../../../sim/forged-authors.js'
 import { World, hello, made, together } from '../../../sim/world.js'
+import { ModelHost, type Fact } from '../../../support/model.js'
 import { slow } from '../../../support/slow.js'
 
 test('forwards both changes that share an author and seq, in frames of any size', (t) => {
@@ -64,6 +65,18 @@ test('keeps an own change when a forged one reuses a seq of another cell', (t) =
   for (const name of ['x', 'y']) a.increment(name)
   world.probe(a).say(hello('foe'), made([1, 'a~1'], [2], ['x'], [[900, 0]]))
   t.deepEqual([a.read('x'), a.refused], [1, [['impostor', 1, 'us']]])
+  t.end()
+})
+
+test('refuses a forged write of a register, but no real one, when its own cell has been overwritten', (t) => {
+  const a = new ModelHost('a')
+  for (const value of [1, 2]) a.assign('x', value)
+  const [first, last] = a.facts as [Fact, Fact]
+  const [stamp] = last.body as [number]
+  a.learn({ ...last, author: 'b~1', body: [stamp + 1, 'b'] })
+  t.deepEqual(a.live().map(({ author }) => author), ['b~1'], 'the own cell is dropped')
+  t.deepEqual([a.learn(first), a.learn(last)], ['lacked', 'lacked'], 'a peer may bring back the real writes')
+  t.deepEqual([a.learn({ ...first, body: [stamp + 2, 'forged'] }), a.read('register', 'x')], ['impostor', '"b"'])
   t.end()
 })
 
