@@ -192,7 +192,7 @@ for (const mode of ['plain', 'group'] as const) {
     t.deepEqual(await scene.end(), [125, 125])
   })
 
-  test(`frees the kept counts of a closed ${mode} room when nobody has extended the expiry`, options, async (t) => {
+  test(`frees the expired counter of a closed ${mode} room when no peer has extended it`, options, async (t) => {
     const scene = await Scene.start(mode)
     await scene.countAndLeave('pub')
     await scene.time.run(60 * minute)

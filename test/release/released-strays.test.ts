@@ -60,7 +60,7 @@ forEachRelease('journals with hidden data beside', (project, version) => {
     t.equal(await start(old, folder, 'all'), 1)
   })
 
-  test(`lets ${version} open the journal of a former follow graph after a start that hides nobody`, async (t) => {
+  test(`lets ${version} open the journal of a former follow graph once a list has all its people`, async (t) => {
     const [old, listed, pruned] = [await load(), await graphJournal(), await graphJournal()]
     await start(ours, listed, [])
     await start(ours, listed, [eve.id])

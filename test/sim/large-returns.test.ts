@@ -115,7 +115,7 @@ test('sends a dropped set to a member of a group, which ignores the expiry that 
 })
 
 for (const [writers, counters] of [[2, 60], [30, 2]] as const) {
-  test(`shows no expired counts of ${writers} writers while counters that were started anew arrive`, (t) => {
+  test(`shows no expired counts while it catches up on restarted counters of ${writers} writers`, (t) => {
     const hosts = new Hosts()
     const [hub, edge, leaf] = [hosts.create('hub'), hosts.create('edge'), hosts.create('leaf')]
     const names = Array.from({ length: counters }, (_, i) => `limit ${i}`)

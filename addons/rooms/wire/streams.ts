@@ -172,7 +172,10 @@ export class Streams {
     for (const end of this.#wanting) end.list.consider(name)
   }
 
-  /** Lets a room expect its peers even if nobody opens it. Otherwise it would drop counts that they have kept alive. */
+  /**
+   * Lets a room expect its peers even if it is loaded only to sync. Otherwise the room would drop
+   * counters whose expiry its peers have extended.
+   */
   loaded(name: string): void {
     if (!this.hasPeers) return
     this.#watchPeers(name)

@@ -336,7 +336,7 @@ export class Backlog {
     this.dropped.addCell(change)
     // The cursor may pass the change before it is in a frame, so no other session may reuse this one.
     this.hasSkipped = true
-    // A small value arrives in one frame, so that nobody reads its old counts without their reset.
+    // A small value arrives in one frame, so that the peer gets old counts together with their reset.
     if (batch.isHalfFull) batch.end()
     else this.serveDropped(batch)
   }
