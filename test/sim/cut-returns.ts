@@ -21,8 +21,6 @@ export type Return = {
   restarts?: boolean
   /** Lets a host return together with the edge, which is its only peer, and says whose line is cut. */
   leaf?: 'stays connected' | 'is cut'
-  /** Lets some hosts run another version. */
-  createOf?: (host: string) => typeof createStore
 }
 
 /** Returns what is wrong in the end, for each cut. */
@@ -86,9 +84,9 @@ class Story {
   }
 
   #store(host: string): Store {
-    const { batchBytes = 1, createOf, restarts } = this.plan
+    const { batchBytes = 1, restarts } = this.plan
     const shelf = this.#shelves.get(host) ?? new Shelf(new Chance(1))
-    const store = this.#stores.get(host) ?? (createOf?.(host) ?? createStore)({
+    const store = this.#stores.get(host) ?? createStore({
       host,
       time: this.#clock,
       now: this.#clock.date,

@@ -89,9 +89,6 @@ export class Resends {
     // A group's member would take the old cells for over, unless a new one came first.
     if (!nameRules.believesKnown || (isLarge && has(value, (cell) => isNotOver(cell) && isHeld(cell) && !isKept(cell))))
       return names.forEach((one) => later.addName(one))
-    // A peer of 0.18.0 tells no time, and does not forward a revival by a duplicate. But it drops nothing before it is over.
-    const setter = peer?.clock === null ? value.expiry?.lastSetBy : null
-    if (setter != null && has(value, (cell) => isNotOver(cell) && isHeld(cell))) this.addCell(setter)
     this.waiting.set(-value.id, { name: value, author: null, part: '', until: this.log.end, isDropped: true })
   }
 

@@ -1,13 +1,9 @@
 /**
- * Asks a peer of 0.18.0 for all cells of the expiring values that its catch-up has changed.
+ * Asks a peer for all cells and markers of some values (lib/host/store/repairs/refused-restarts.ts).
  *
- * Suppose that this host was away, and has dropped a counter that the others kept alive. Its vector still
- * covers the old counts, so a catch-up brings only the new ones. A newer peer sends such a value whole
- * (resends.ts). An older one does not, and no audit with it repairs that. It is known by not telling its time.
- *
- * No later catch-up has those changes again. So if a session ends before the answers, the next one repeats its requests.
+ * If a session ends before the answers, the next one repeats its requests.
  */
-import { isDeletable, markerKindOf } from '../../log/marker-names.js'
+import { markerKindOf } from '../../log/marker-names.js'
 import type { Frame } from '../../wire/message.js'
 import type { Session } from '../session.js'
 
@@ -17,20 +13,16 @@ export class WholeValueRequests {
   private readonly unsent: [kind: string, name: string][] = []
   /** The timestamp of the ping behind the last request. */
   private pingAt = 0
-  /** Whether a claim has ended the catch-up. Requests for later names would never end beside a busy peer. */
-  private isListComplete = false
 
-  /** Call for a change with an expiry, which such a peer has sent before its first claim. */
   add(kind: string, text: string): void {
     const key = `${kind} ${text}`
-    if (this.isListComplete || !isDeletable(kind) || this.listed.has(key)) return
+    if (this.listed.has(key)) return
     this.listed.set(key, [kind, text])
     this.unsent.push([kind, text], [markerKindOf(kind), text])
   }
 
   /** Handles a claim, and returns whether it follows all the answers. */
   claimed(echoedTo: number): boolean {
-    this.isListComplete = true
     return this.unsent.length === 0 && echoedTo >= this.pingAt
   }
 
