@@ -101,6 +101,20 @@ for (const writesFirst of [false, true]) {
   })
 }
 
+test('has all of a dropped set after a cut catch-up when its writer has made no later write that lasts', (t) => {
+  const hosts = new Hosts()
+  const [hub, edge] = [hosts.create('hub', { audit: false }), hosts.create('edge', { expect: ['hub'], audit: false })]
+  hub.counter('lasting').increment()
+  for (let i = 0; i < elements; i += 1) hosts.add(hub, `element ${i}`)
+  hosts.link(hub, edge)()
+  hosts.keepAlive(hub, 150 * minute)
+  hosts.link(hub, edge, 10_000)()
+  t.ok(sizeAt(edge) < elements, 'the catch-up was cut')
+  hosts.link(hub, edge)()
+  t.equal(sizeAt(edge), elements + 3)
+  t.end()
+})
+
 test('sends a dropped set to a member of a group, which ignores the expiry that a peer knows', async (t) => {
   const hosts = new Hosts()
   const group = await openGroup(await createSecret())

@@ -372,8 +372,10 @@ export class Backlog {
       for (const marker of [cancel, quote]) if (marker !== undefined && this.lacks(marker)) batch.add(marker)
     }
     batch.add(change)
-    const { expiry } = change.name
-    const setter = !takesSetter || expiry === null || expiry.expire === change.expire ? null : expiry.lastSetBy
+    const { expiry, kind } = change.name
+    if (!takesSetter || expiry === null || expiry.expire === change.expire) return
+    // The peer may have dropped such a cell. With the later seq, its vector would cover all its dropped cells again.
+    const setter = this.session.replica.lifetimes.isPast(kind, undefined, change.expire) ? null : expiry.lastSetBy
     if (setter !== null && !isSame(setter, change) && this.lacks(setter)) batch.add(setter)
   }
 
