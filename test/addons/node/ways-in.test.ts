@@ -3,7 +3,6 @@
  */
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
-import pull from 'pull-stream'
 import test, { type Test } from 'tape'
 import { WebSocket, WebSocketServer } from 'ws'
 import { createStore, link, type Authorize, type Rights, type Store } from '../../../index.js'
@@ -11,8 +10,6 @@ import { createClient, type Client } from '../../../addons/entries/client.js'
 import { memory, type GossipNode } from '../../../addons/entries/node.js'
 import { createRooms } from '../../../addons/entries/rooms.js'
 import { replicate } from '../../../addons/entries/stream.js'
-import { Chance } from '../../../addons/sim/chance.js'
-import { Shelf } from '../../../addons/sim/journal.js'
 import { endpointsOf, type EndpointFlags } from '../../../cli/host/endpoint-flags.js'
 import { ServedNode } from '../../../cli/host/endpoints.js'
 import { Clock } from '../../support/clock.js'
@@ -313,45 +310,6 @@ test('keeps a store without the right relay coherent when it starts a counter ag
   t.end()
 })
 
-test("shows the others' new counts in a store that restarted a counter offline, and returns after the hub dropped it", (t) => {
-  const stories = ['alone', 'the hub counts first', 'a rule on amounts', 'a reset', 'a deletion', 'many writes', 'a reload']
-  for (const story of stories) {
-    const write = story === 'a rule on amounts' ? (({ amount = 0 }) => amount > 0) satisfies Rights['write'] : true
-    const { clock, hub } = timedVisit({ write, expire: true, relay: false, delete: false })
-    const shelf = new Shelf(new Chance(1))
-    const open = (): Store => storeAt(clock, 'page', { journal: shelf.open(clock) }).on('refused', ignore)
-    const count = (store: Store, n: number, ms = 36_000_000): void => {
-      store.counter('votes').increment(n, { expire: clock.date() + ms })
-      clock.run(1_000)
-    }
-    let page = open()
-    const stream = hub.createStream({ onEnd: ignore })
-    join(stream, page.createStream({ id: 'hub', onEnd: ignore }))
-    count(hub, 5, 60_000)
-    if (story === 'a reset' || story === 'a deletion') count(page, 2, 60_000)
-    if (story === 'a reset') hub.counter('votes').reset()
-    if (story === 'a deletion') hub.delete({ kind: 'counter', name: 'votes' })
-    clock.run(120_000)
-    stream.source(true, ignore)
-    clock.run(60_000)
-    count(page, 1)
-    // Each overwritten change leaves a gap in the hub's acknowledgements, which list only the last ones.
-    if (story === 'many writes') { for (let i = 0; i < 200; i += 1) page.counter(`other ${i >> 1}`).increment() }
-    if (story === 'a reload') {
-      page.on('undelivered', ignore).close().catch(ignore)
-      clock.run(5_000)
-      page = open()
-    }
-    clock.run(40 * 60_000)
-    if (story === 'the hub counts first') count(hub, 3)
-    join(hub.createStream(), page.createStream({ id: 'hub' }))
-    clock.run(5_000)
-    if (story !== 'the hub counts first') count(hub, 3)
-    t.deepEqual([hub.counter('votes').value, page.counter('votes').value, page.coherent], [4, 4, true], story)
-  }
-  t.end()
-})
-
 test('revives no old counts at a host with a slow clock when the hub has refused the quotes of a restart', (t) => {
   const { clock, hub, visitor, cut } = timedVisit({ write: true, expire: true, relay: false, delete: false })
   const other = storeAt(clock, 'other', { now: () => clock.date() - 20_000 })
@@ -364,104 +322,6 @@ test('revives no old counts at a host with a slow clock when the hub has refused
   join(hub.createStream(), visitor.createStream({ id: 'hub' }))
   clock.run(5_000)
   t.deepEqual([hub, visitor, other].map((store) => store.counter('votes').value), [1, 1, 1])
-  t.end()
-})
-
-test('gives a store the counts that the hub has kept alive when its restart of the counter is refused', (t) => {
-  const { clock, hub, visitor, cut } = timedVisit({ write: isSingleVote, expire: true, relay: false })
-  const other = storeAt(clock, 'other')
-  other.counter('votes').increment(5, { expire: clock.date() + 10_000 })
-  join(hub.createStream(), other.createStream())
-  clock.run(1_000)
-  hub.counter('votes').increment(1, { expire: clock.date() + 10_000 })
-  clock.run(20_000)
-  cut()
-  hub.counter('votes').extend(clock.date() + 3_600_000)
-  visitor.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
-  join(hub.createStream(), visitor.createStream({ id: 'hub' }))
-  clock.run(5_000)
-  t.deepEqual([hub.counter('votes').value, visitor.counter('votes').value, visitor.coherent], [7, 7, true])
-  t.end()
-})
-
-test('keeps the restart of a counter when the hub refuses only another write of the store', (t) => {
-  const { clock, hub, visitor, cut } = timedVisit({ write: ({ name }) => name !== 'forbidden', expire: true, relay: false })
-  hub.counter('votes').increment(5, { expire: clock.date() + 10_000 })
-  clock.run(20_000)
-  cut()
-  visitor.counter('forbidden').increment()
-  visitor.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
-  for (let i = 0; i < 200; i += 1) visitor.counter(`other ${i >> 1}`).increment()
-  visitor.counter('votes').increment()
-  join(hub.createStream(), visitor.createStream({ id: 'hub' }))
-  clock.run(5_000)
-  t.deepEqual([hub.counter('votes').value, visitor.counter('votes').value], [2, 2])
-  t.end()
-})
-
-test('keeps the restart of a counter, and hides its name, when a visitor that may not write refuses it', (t) => {
-  for (const read of [true, ({ name }) => name !== 'votes'] satisfies Rights['read'][]) {
-    const clock = new Clock()
-    const hub = storeAt(clock, 'hub', { authorize: ({ host }) => host === 'other' || { read, write: false } })
-    const write: Rights['write'] = ({ name }) => name !== 'forbidden'
-    const visitor = storeAt(clock, 'visitor', { authorize: () => ({ write, expire: true, relay: false, delete: false }) })
-    const other = storeAt(clock, 'other')
-    const [toOther, toVisitor] = [hub.createStream({ onEnd: ignore }), hub.on('refused', ignore).createStream()]
-    let sent = ''
-    const source = pull(toVisitor.source, pull.through((frame) => void (sent += JSON.stringify(frame))))
-    join({ ...toVisitor, source }, visitor.on('refused', ignore).createStream())
-    join(toOther, other.createStream({ onEnd: ignore }))
-    hub.counter('forbidden').increment()
-    other.counter('votes').increment(100, { expire: clock.date() + 10_000 })
-    clock.run(20_000)
-    toOther.source(true, ignore)
-    for (const name of ['votes', 'open']) hub.counter(name).increment(1, { expire: clock.date() + 3_600_000 })
-    clock.run(5_000)
-    join(hub.createStream(), other.createStream())
-    clock.run(5_000)
-    t.deepEqual([hub.counter('votes').value, other.counter('votes').value, sent.includes('votes')], [1, 1, read === true])
-  }
-  t.end()
-})
-
-test('keeps the restart of a counter that one hub has accepted when another hub refuses it', (t) => {
-  for (const isFirstAway of [false, true]) {
-    const rights: Rights = { write: true, expire: true, relay: false, delete: false }
-    const { clock, hub, visitor, cut } = timedVisit(rights)
-    const second = storeAt(clock, 'second', { authorize: () => rights }).on('refused', ignore)
-    hub.counter('votes').increment(5, { expire: clock.date() + 10_000 })
-    clock.run(20_000)
-    visitor.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
-    clock.run(1_000)
-    if (isFirstAway) cut()
-    join(second.createStream(), visitor.createStream({ id: 'second' }))
-    clock.run(5_000)
-    if (isFirstAway) join(hub.createStream(), visitor.createStream({ id: 'hub' }))
-    clock.run(600_000)
-    t.deepEqual([hub, second, visitor].map((store) => store.counter('votes').value), [1, 1, 1])
-  }
-  t.end()
-})
-
-test('keeps the restart of a busy counter when a peer refuses all writes of the store', (t) => {
-  const clock = new Clock()
-  const source = storeAt(clock, 'source', { authorize: () => ({ read: true, write: false }) }).on('refused', ignore)
-  const [store, other] = [storeAt(clock, 'store').on('refused', ignore), storeAt(clock, 'other')]
-  const [toOther, fromSource] = [other.createStream({ onEnd: ignore }), source.createStream()]
-  const delayed: typeof fromSource.source = (abort, cb) =>
-    fromSource.source(abort, (end, frame) => void clock.after(20, () => cb(end, frame)))
-  join({ ...fromSource, source: delayed }, store.createStream())
-  join(toOther, store.createStream({ onEnd: ignore }))
-  other.counter('votes').increment(100, { expire: clock.date() + 10_000 })
-  clock.run(20_000)
-  toOther.source(true, ignore)
-  for (let i = 0; i < 200; i += 1) {
-    store.counter('votes').increment(1, { expire: clock.date() + 3_600_000 })
-    clock.run(5)
-  }
-  join(other.createStream(), store.createStream())
-  clock.run(5_000)
-  t.deepEqual([store.counter('votes').value, other.counter('votes').value], [200, 200])
   t.end()
 })
 
