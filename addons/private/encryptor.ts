@@ -6,7 +6,9 @@
  */
 import { asAscii, askForAscii, isPacked, unpack } from '../../lib/protocol/wire/ascii-escape.js'
 import type { Limits } from '../../lib/base/limits.js'
+import { readQuoted, startIn } from '../../lib/protocol/kinds/counter-markers.js'
 import { eventKind } from '../../lib/protocol/kinds/event.js'
+import { unmarked } from '../../lib/protocol/log/marker-names.js'
 import type { Ask, Bye, Changes, Forget, Frame, Have, Hello, KeyProof, Message, Ping } from '../../lib/protocol/wire/message.js'
 import { parseBodies } from '../../lib/protocol/wire/unparsed-json.js'
 import { AuthorNumbers } from './author-numbers.js'
@@ -59,7 +61,7 @@ export class Encryptor {
     const names = forget.map(([, , name, , kind = '']) => this.boxes.nameOf(kind, name))
     const parts = forget.map(([, , name, part, kind = '']) => this.boxes.partOf(kind, name, part))
     return after(all([all(names), all(parts)]), ([n = [], p = []]): Forget => ({
-      forget: forget.map(([author, seq], i) => [author, seq, n[i] as string, p[i] as string]),
+      forget: forget.map(([author, seq, , , , start], i) => [author, seq, n[i] as string, dated(p[i] as string, start)]),
       ...kept && { kept }
     }))
   }
@@ -72,14 +74,17 @@ export class Encryptor {
   private boxed(message: Changes): Soon<Changes> {
     const { s, k, q, p, e } = message
     const changes = this.changesOf(message)
-    const addresses = changes.map(([content, fields]): Address => {
+    const starts = changes.map(([content]) => startOf(content))
+    const addresses = changes.map(([content, fields], i): Address => {
+      // The quote of a use shares its counter's name, so that the pub drops both together.
+      if (starts[i] !== 0 && k !== unmarked(k)) return [unmarked(k), content[1], content[2]]
       return (k === eventKind ? this.ring?.addressOf(content, fields) : null) ?? [k, content[1], content[2]]
     })
     const parts = addresses.map((address) => this.boxes.partOf(...address))
     const columns = all([all(this.namesOf(addresses)), all(parts), all(changes.map((change) => this.boxes.seal(...change)))])
     return after(columns, ([names = [], hashedParts = [], bodies = []]) => {
       const encrypted: Changes = { s, k: boxKind, q, n: names, c: bodies }
-      if (p !== undefined) encrypted.p = hashedParts
+      if (p !== undefined || starts.some(Boolean)) encrypted.p = hashedParts.map((part, i) => dated(part, starts[i]))
       if (e !== undefined) encrypted.e = e
       const timeline = this.timelineOf(message)
       if (timeline !== undefined) encrypted.i = timeline
@@ -91,7 +96,7 @@ export class Encryptor {
   private namesOf(addresses: readonly Address[]): Soon<string>[] {
     let hash: Soon<string> = ''
     return addresses.map(([kind, name], i) => {
-      if (name !== addresses[i - 1]?.[1]) hash = this.boxes.nameOf(kind, name)
+      if (name !== addresses[i - 1]?.[1] || kind !== addresses[i - 1]?.[0]) hash = this.boxes.nameOf(kind, name)
       return hash
     })
   }
@@ -111,4 +116,14 @@ export class Encryptor {
   private timelineOf({ i }: Changes): Changes['i'] {
     return i
   }
+}
+
+/** The start of the use that a change tells, from its wire form; 0 if it tells none. */
+function startOf([kind, , part, body]: Content): number {
+  if (kind === 'set') return (body as number[])[part === '' ? 3 : 2] ?? 0
+  return unmarked(kind).startsWith('counter') ? startIn(readQuoted(part).part) : 0
+}
+
+function dated(part: string, start = 0): string {
+  return start === 0 ? part : `@${start}.${part}`
 }

@@ -23,7 +23,7 @@ const waitingMax = 100_000
 /** Cells that expire sooner are not counted, because hosts drop them at different times. */
 const lastingMs = 3_600_000
 
-type Dropped = Pick<Change, 'author' | 'seq' | 'part'> & { kind: string; text: string }
+type Dropped = Pick<Change, 'author' | 'seq' | 'part'> & { kind: string; text: string; start: number }
 
 export class SupersededBoxes {
   readonly #waiting = new Set<Dropped>()
@@ -35,8 +35,8 @@ export class SupersededBoxes {
   /** Call before a superseded change is dropped. */
   add(change: Change): void {
     if (this.#isPointless || this.mayReturn() || this.#waiting.size === waitingMax) return
-    const { author, seq, part, name: { kind, text } } = change
-    this.#waiting.add({ author, seq, part, kind, text })
+    const { author, seq, part, body, name: { kind, text } } = change
+    this.#waiting.add({ author, seq, part, kind, text, start: this.session.replica.kind(kind).startOf?.(part, body) ?? 0 })
     this.#hasNews = true
   }
 
@@ -61,8 +61,8 @@ export class SupersededBoxes {
       if (forget.length === portionMax) return { forget }
       if (!this.#isReplaced(dropped)) continue
       this.#waiting.delete(dropped)
-      const { author, seq, kind, text, part } = dropped
-      if (!unknownKinds.has(kind)) forget.push([author.id, seq, text, part, kind])
+      const { author, seq, kind, text, part, start } = dropped
+      if (!unknownKinds.has(kind)) forget.push([author.id, seq, text, part, kind, start])
     }
     this.#hasNews = false
     if (this.#hasCounted) return forget.length > 0 ? { forget } : null

@@ -31,9 +31,8 @@ export type { StartState }
 /**
  * What a load takes over from the host. `startState` is from the last close of the same room.
  * `checkRead` may refuse the journal by throwing, after it was read and before it is written.
- * `hasPeers` says that the host wants rooms from a peer, or has lost such a peer.
  */
-export type BeforeLoad = { startState: StartState | undefined; clock: HostClock; checkRead?: () => void; hasPeers?: boolean }
+export type BeforeLoad = { startState: StartState | undefined; clock: HostClock; checkRead?: () => void }
 
 /** What a closed store leaves. After a `failure` of its journal, it has no start state, and the digest is ''. */
 export type AfterClose = { digest: string; startState: StartState | undefined; failure: Error | null }
@@ -54,9 +53,6 @@ export async function loadStore(
     const sliced: LoadOptions = { ...options, loader }
     const core = create(sliced)
     before.startState?.continueAlarms(core)
-    // Peers may have kept this host's counters alive. The sweep decides, once the room knows whom it expects.
-    if (before.hasPeers === true || options.group !== undefined)
-      core.replica.absence.watch({ isCutOff: () => true, aheadMs: () => 0 })
     return await before.clock.slicer.run(loader.load(() => new LoadedStore(core, before, options)))
   } catch (error) {
     // The first error says more than a failure to close.
@@ -84,8 +80,6 @@ function checkFitForRooms({ kinds, expect }: CoreOptions): void {
 export class LoadedStore {
   /** Whether the journal had no data. */
   readonly wasEmpty: boolean
-  /** Whether the room has lost a peer before this load, and has not been in sync since. */
-  hasLostPeer = (): boolean => false
   /** The last digest, and the `version` of the log that it describes. */
   #known: { digest: string; version: number } | null = null
   #closing: Promise<AfterClose> | null = null
@@ -102,7 +96,6 @@ export class LoadedStore {
     this.wasEmpty = this.isEmpty
     this.#slicer = clock.slicer
     this.trustClock(clock)
-    core.replica.absence.watch({ isCutOff: (date) => this.#isCutOff(date), aheadMs: (date) => core.coherence.aheadMs(date) })
     if (startState?.fits(core) === true) startState.continueStart(core)
     // A store does these repairs, but a room mostly replicates without one.
     core.attach(skewedRegisters(core))
@@ -140,12 +133,6 @@ export class LoadedStore {
   /** Whether this host has ever written to the room. */
   get hasOwnWrites(): boolean {
     return !ownWrites(this.core.replica).isEmpty
-  }
-
-  /** Whether the room keeps counts of this host that are over, until it has been in sync with a peer. */
-  get hasKeptCounts(): boolean {
-    const { absence, lifetimes, own } = this.core.replica
-    return lifetimes.size > 0 && own.series.last(({ name }) => lifetimes.isOver(name) && absence.keeps(name)) !== undefined
   }
 
   /** Whether the journal has deleted values, which a close removes. */
@@ -229,13 +216,6 @@ export class LoadedStore {
   get #version(): number {
     const { end, drops } = this.core.replica.log
     return end + drops
-  }
-
-  /** No wait of a room includes a peer that an earlier load has lost, or a group's pub without a stream. But they hold its counts. */
-  #isCutOff(date: number): boolean {
-    const { coherence, encryption } = this.core
-    if (coherence.isCutOff(date)) return true
-    return coherence.expected.size === 0 && (encryption !== undefined || this.hasLostPeer()) && !this.hasSyncedPeer(() => true)
   }
 
   /** The digest of a hello, for hosts whose cells differ although their vectors are equal. */

@@ -68,14 +68,14 @@ export class Loader {
     return this.#work.has(name) ? '' : this.index.get(name)?.digest ?? emptyDigest
   }
 
-  /** Loads a room, and creates it if needed. `BeforeLoad` explains `hasPeers`. */
-  load(name: string, options: RoomOptions, hasPeers: boolean): Promise<Load> {
+  /** Loads a room, and creates it if needed. */
+  load(name: string, options: RoomOptions): Promise<Load> {
     return this.#work.run([name], async () => {
       const isNew = this.index.get(name) === undefined
       try {
-        const store = await this.#loadStore(name, options, hasPeers).catch(async (error: unknown) => {
+        const store = await this.#loadStore(name, options).catch(async (error: unknown) => {
           if (!await this.index.discardIfCleared(name, error)) throw error
-          return this.#loadStore(name, options, hasPeers)
+          return this.#loadStore(name, options)
         })
         return { store, isNew }
       } catch (error) {
@@ -133,7 +133,7 @@ export class Loader {
     await this.index.close()
   }
 
-  async #loadStore(name: string, options: RoomOptions, hasPeers: boolean): Promise<LoadedStore> {
+  async #loadStore(name: string, options: RoomOptions): Promise<LoadedStore> {
     const wasClosed = this.index.get(name)?.size !== undefined
     const journal = await this.#openUnlessGivenUp(name)
     const all = { ...coreOptionsOf(this.given, name, options), journal, restored: this.isRestored(name) }
@@ -146,7 +146,7 @@ export class Loader {
       refusal = refusedRoomError(name, damage)
       throw refusal
     }
-    const before = { startState: this.#startStates.get(name), clock: this.#clock, checkRead, hasPeers }
+    const before = { startState: this.#startStates.get(name), clock: this.#clock, checkRead }
     const store = await loadStore(this.createCore, all, before).catch(async (error: unknown) => {
       if (error === refusal) await this.index.refuseRoom(name).catch(ignore)
       throw error

@@ -33,8 +33,6 @@ export type RoomContext = {
   readonly loader: RoomLoader
   readonly report: Report
   readonly useListeners: ReadonlySet<() => void>
-  /** Whether the host wants rooms from a peer, or has lost such a peer. */
-  hasPeers(): boolean
   /** A room is loaded. Its first session and its first sweep are still to come. */
   onLoad(name: string): void
 }
@@ -186,7 +184,7 @@ export class Room {
     trace(this.context.given, 'loads', this.name)
     this.#checkFrames()
     this.#advance('journal', () => {
-      this.#loading = this.context.loader.load(this.name, this.options, this.context.hasPeers())
+      this.#loading = this.context.loader.load(this.name, this.options)
     })
     const { store } = await (this.#loading as Promise<Load>).finally(this.#reportIfSlow())
     this.#advance('loaded', () => this.#watch(store))

@@ -111,7 +111,6 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
       loader: this.loader,
       report: this.report,
       useListeners: this.useListeners,
-      hasPeers: () => this.streams.hasPeers,
       onLoad: (name) => this.streams.loaded(name)
     }
     this.cache = new RoomCache(context, (name) => {

@@ -11,6 +11,7 @@ import { highestStamp, RegisterKind, RegisterWrite } from '../../../lib/protocol
 import { clearPart, partOf, SetKind } from '../../../lib/protocol/kinds/set.js'
 import { WindowKind, type Counts } from '../../kinds/window/window-kind.js'
 import type { Name } from '../../../lib/protocol/log/names.js'
+import { shownCells } from '../../../lib/protocol/log/uses.js'
 
 /**
  * The bodies of one part. Each needs an author of its own, so there are several only if one body
@@ -42,7 +43,9 @@ export class RenewedValues {
     const isNegative = (n: N): boolean => numbers.compare(n, zero) < 0
     const sizeOf = (n: N): N => (isNegative(n) ? numbers.subtract(zero, n) : n)
     const quotes = kind.markers.highest(name)
-    const counts = name.cells().map(({ author, body }) => kind.differenceOf(kind.above(body, quotes?.get(author.id))))
+    const counts = shownCells(name).map(({ author, part, body }) =>
+      kind.differenceOf(kind.above(body, quotes?.get(author.id + part)))
+    )
     const sums = fewest(counts, (some) => kind.sum(some), (sum) => kind.fits(sizeOf(sum)))
     return sums.map((sum) => (isNegative(sum) ? kind.keep(zero, sizeOf(sum)) : kind.keep(sum, zero)))
   }

@@ -46,8 +46,7 @@ export class Distinct extends Handle<DistinctKind, number> {
   }
 
   private putMarks(marks: readonly Mark[], until: Expire): void {
-    // oxlint-disable-next-line typescript/unbound-method -- `knownForWrite` binds it.
-    this.put('', this.kind.with(this.knownForWrite(until, this.putMarks, marks), marks), until)
+    this.put('', this.kind.with(this.knownForWrite(), marks), until)
   }
 }
 

@@ -29,7 +29,7 @@ const builtInKinds: readonly string[] = ['counter', 'register', 'set']
 const addedKindsMax = 32
 
 export class ContentSums implements LogChecksums {
-  readonly #builtIn = newSums()
+  readonly #builtIn = this.newSums()
   readonly #added = new Map<string, CellChecksums>()
   /** The log position up to which cells are counted. */
   #counted = 0
@@ -88,12 +88,19 @@ export class ContentSums implements LogChecksums {
     if (isHiddenKind(kind)) return undefined
     const base = unmarked(kind)
     if (builtInKinds.includes(base)) return this.#builtIn
-    if (!this.#added.has(base) && this.#added.size < addedKindsMax) this.#added.set(base, newSums())
+    if (!this.#added.has(base) && this.#added.size < addedKindsMax) this.#added.set(base, this.newSums())
     return this.#added.get(base) ?? this.#builtIn
   }
 
   subtract(change: Change): void {
     if (change.arrival <= this.#counted) this.of(change.name.kind)?.subtract(change, false)
+  }
+
+  restart(expiry: Expiry, start: number): void {
+    const cells = expiry.name.someCells(Infinity, ({ arrival }) => arrival <= this.#counted)
+    for (const cell of cells) this.subtract(cell)
+    expiry.lastStart = start
+    for (const cell of cells) this.of(cell.name.kind)?.put(cell)
   }
 
   empty(name: Name): void {
@@ -127,8 +134,8 @@ export class ContentSums implements LogChecksums {
     if (isAll) this.#counted = log.end
     return count
   }
-}
 
-function newSums(): CellChecksums {
-  return new CellChecksums(minuteMs, () => 0)
+  private newSums(): CellChecksums {
+    return new CellChecksums(minuteMs, () => 0, (change) => this.replica.lifetimes.isOfEarlierUse(change))
+  }
 }

@@ -22,8 +22,6 @@ export type StreamContext = RoomContext & {
   readonly random: () => number
   /** What a stream's link knows of its peer may have changed: for one room, or for all. */
   reviewPeer(link: object, name?: string): void
-  /** A link that has wanted these rooms is ending. */
-  losePeer(link: object, names: Iterable<string>): void
   /** The session of a room that a link's peer has opened is about to begin. */
   serve(link: object, name: string): void
   /** Counts a room that a peer has asked for in vain. */

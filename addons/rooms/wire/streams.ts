@@ -39,8 +39,6 @@ export class Streams {
   readonly #contactOf = new WeakMap<object, Contact>()
   /** For each room in memory that the application has opened, or that was loaded while the host had peers. */
   readonly #expected = new Map<string, ExpectedPeers>()
-  /** The rooms that have lost a peer which `isExpectedBack`, and have not been in sync since. This outlasts their loads. */
-  readonly #cutOff = new Set<string>()
   /** The rooms whose clients wait for the peers' data. Nothing holds them yet. */
   readonly #fetching = new Set<{ name: string }>()
   #isClosing = false
@@ -63,10 +61,6 @@ export class Streams {
       refused: new Watchers(),
       kept: new Set(),
       reviewPeer: (link, name) => this.reviewPeer(this.#contactOf.get(link), name),
-      losePeer: (link, names) => {
-        if (this.#contactOf.get(link)?.isExpectedBack !== true) return
-        for (const name of names) this.#cutOff.add(name)
-      },
       serve: (link, name) => {
         const ownCount = this.#contactOf.has(link) ? 1 : 0
         if (this.#contacts.size > ownCount) rooms.relay(name)
@@ -79,11 +73,6 @@ export class Streams {
         this.refusals += 1
       }
     }
-  }
-
-  /** Whether this host wants rooms from a peer, or has lost such a peer. A pub does not. */
-  get hasPeers(): boolean {
-    return this.#contacts.size + this.#cutOff.size > 0
   }
 
   /** @throws GossipError `ERR_PEERS` */
@@ -168,7 +157,6 @@ export class Streams {
 
   /** A room may have been created or removed. */
   listed(name: string): void {
-    if (!this.#context.loader.has(name)) this.#cutOff.delete(name)
     for (const end of this.#wanting) end.list.consider(name)
   }
 
@@ -177,13 +165,9 @@ export class Streams {
    * counters whose expiry its peers have extended.
    */
   loaded(name: string): void {
-    if (!this.hasPeers) return
+    if (this.#contacts.size === 0) return
     this.#watchPeers(name)
     this.reviewPeers(name)
-    // A peer with an equal digest gets no session, and only a session frees such counts.
-    const room = this.#context.cache.find(name)
-    if (room === undefined || room.peerVisits === 0 || room.store?.hasKeptCounts !== true) return
-    for (const end of this.#wanting) end.news(name)
   }
 
   /** Begins the sessions of a room that the application has opened, at once: it may write and close in this turn. */
@@ -244,8 +228,6 @@ export class Streams {
     core.attach({ close: () => void this.#expected.delete(name) })
     const review = ({ host }: { host: string }): void => this.#tellRooms(peers.contactsOf(host), name)
     core.on('connect', review).on('sync', review).on('disconnect', review)
-    store.hasLostPeer = () => this.#cutOff.has(name)
-    core.on('sync', () => store.hasSyncedPeer(() => true) && this.#cutOff.delete(name))
   }
 
   #ended(stream: RoomsStream, { onEnd }: RoomsStreamOptions, error: Error | null): void {

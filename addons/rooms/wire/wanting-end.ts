@@ -206,7 +206,6 @@ export class WantingEnd {
 
   end(): void {
     this.stop()
-    this.context.losePeer(this.carrier, this.list.names())
     this.list.end()
     for (const name of [...this.#tasks.keys(), ...this.parkedSessions.names()]) this.#forget(name)
   }

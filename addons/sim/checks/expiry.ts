@@ -138,8 +138,8 @@ class ExpiryCheck {
       const { kind, text, expiry, size } = name
       if (size === 0 || this.spares({ author: '', kind, name: text })) continue
       const lateFor = host.now - momentOf(expiry?.expire ?? null) - this.keptMs(host)
-      const { absence, limits } = replicaOf(host.store)
-      if (lateFor > lateMs + 2 * limits.skewMsMax && isAwake(host) && !absence.keeps(name)) {
+      const { limits } = replicaOf(host.store)
+      if (lateFor > lateMs + 2 * limits.skewMsMax && isAwake(host)) {
         this.faults.add(`${host.name} still holds ${kind} ${text}, long after its expiry`)
       }
     }

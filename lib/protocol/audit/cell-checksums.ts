@@ -71,7 +71,8 @@ export class CellChecksums {
   constructor(
     readonly spanMs: number,
     /** Returns a hash of a cell's value. */
-    private readonly hashValue: (change: Change) => number
+    private readonly hashValue: (change: Change) => number,
+    private readonly isLeftOut: (change: Change) => boolean
   ) {}
 
   /**
@@ -183,6 +184,7 @@ export class CellChecksums {
   cell(change: Change, hasValue: boolean): Counted {
     const { name, part, author, seq } = change
     const position = this.positionOf(name, part)
+    if (this.isLeftOut(change)) return { position, low: 0, high: 0, bodies: 0, cells: 0, touched: 0 }
     const lanes = author.lanes ??= lanesOf(author.id)
     const low = lowOf(position, lanes, seq)
     const high = highOf(position, lanes, seq)

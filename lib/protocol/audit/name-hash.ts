@@ -83,7 +83,7 @@ export class NameHash {
         const { part, author, seq, expire, body, arrival } = cell
         if (arrival > version.end) return
         // The peer may have dropped it already.
-        if (replica.dropQueue.has(cell)) {
+        if (replica.dropQueue.has(cell) || replica.lifetimes.isOfEarlierUse(cell)) {
           yield 1
           continue
         }

@@ -22,7 +22,8 @@ export class SetCompaction {
    */
   sweep(name: Name, have: (author: string) => Seq, own: Author): unknown {
     const outline = outlineOf(name)
-    const lowest = lowestAdds(name, liveAddTest(name, outline))
+    // Peers may have kept an ended use alive.
+    const lowest = lowestAdds(name, liveAddTest(name, outline, 0))
     const upto = (author: string): Seq => Math.min(have(author), (lowest.get(author) ?? Infinity) - 1)
     return this.kind.fitted(clearOf(outline, own, orCleared(name, upto), [], this.kind.limits.removedBytesMax), name, own)
   }

@@ -7,6 +7,7 @@ import type { Author } from '../log/author.js'
 import type { Tracker } from '../log/cell-index.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
+import { endedAt, outlasts } from '../log/uses.js'
 import { addedOf, removedOf } from './set-body.js'
 import { clearedIn, removedBy, survives } from './set-removal-lookup.js'
 
@@ -68,7 +69,8 @@ class Crowd {
     for (const author of this.adders) {
       if (left-- === 0) break
       const cell = this.name.find(author, this.part) as Change
-      if (survives(cell, cleared) && survives(cell, removedBy(this.cellsOf(this.removers.of(author.id))))) return true
+      const isShown = outlasts(cell, endedAt(this.name)) && survives(cell, cleared)
+      if (isShown && survives(cell, removedBy(this.cellsOf(this.removers.of(author.id))))) return true
       // The next call begins with the adds that may be live.
       this.adders.delete(author)
       this.adders.add(author)

@@ -26,7 +26,7 @@ import type { Replica } from '../../replica/replica.js'
 import { needsDeleteRight } from './delete-right.js'
 import type { Handshake } from './handshake.js'
 import type { Peer } from '../peer.js'
-import { contentsOf, endsLasting, expiryOf, isEmpty, isIdle, restartsCounter } from '../change-content.js'
+import { contentsOf, endsLasting, expiryOf, isEmpty, isIdle } from '../change-content.js'
 
 /** In a hello, this feature ends with the digest of the user as whom its receiver has logged in. */
 export const userFeature = 'user:'
@@ -258,8 +258,6 @@ export class Permit {
     if (!this.speaksFor(author.host)) return false
     if (isIdle(replica, change) && this.allows('read', unmarked(kind), text)) return true
     const { isNew, ...expiry } = expiryOf(replica, change)
-    if (restartsCounter(replica, change) && this.allows('read', unmarked(kind), text))
-      return this.canExpire(replica, { kind: unmarked(kind), name: text, author: author.host, ...expiry })
     const contents = needsDeleteRight(replica, change, this) ? [deletion] : contentsOf(replica, change)
     if (contents.length === 0 && !isNew) return true
     return (contents.length === 0 ? [{}] : contents).every((bare) => {

@@ -4,7 +4,7 @@
  * Ordinary writes leave markers too. Those need no further right, because they do only what a
  * decrement or an overwrite can do.
  */
-import { cancelPart } from '../../kinds/counter-markers.js'
+import { cancelPart, readQuoted } from '../../kinds/counter-markers.js'
 import { CounterKind } from '../../kinds/counter.js'
 import { highestStamp, type RegisterKind } from '../../kinds/register.js'
 import { readAuthor } from '../../log/author.js'
@@ -37,9 +37,10 @@ function deletesRow(replica: Replica, { kind: { kind }, text, body }: Incoming):
 function deletesCounts<N>({ log }: Replica, kind: CounterKind<N>, { text, part, body }: Incoming, permit: Permit): boolean {
   if (part === cancelPart) return false
   const quote = kind.markers.decode(body, part)
-  return quote?.isReset !== true || [[part, quote.totals] as const, ...quote.more].some(([id, totals]) => {
+  const { id: first, part: at } = readQuoted(part)
+  return quote?.isReset !== true || [[first, quote.totals] as const, ...quote.more].some(([id, totals]) => {
     const [quoted, author] = [readAuthor(id), log.author(id)]
-    const held = author && log.names.find(kind.kind, text)?.find(author, '')
+    const held = author && log.names.find(kind.kind, text)?.find(author, at)
     return quoted !== null && !kind.isZero(kind.above(totals, held?.body)) && !permit.canWrite(quoted, kind.kind, text)
   })
 }
