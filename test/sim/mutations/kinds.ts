@@ -36,8 +36,8 @@ export const kindMutations: readonly Mutation[] = [
     options: { kinds: true },
     patches: [replace('what a clear of a set covers', (real) =>
       function(...args) {
-        const { removed } = real.apply(this, args) as Removal
-        return new Removal(0, removed, new Map())
+        const { start, removed } = real.apply(this, args) as Removal
+        return new Removal(0, start, removed, new Map())
       })]
   },
   {

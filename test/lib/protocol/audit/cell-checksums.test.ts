@@ -4,6 +4,7 @@
 import * as fc from 'fast-check'
 import test from 'tape'
 import type { DropQueue } from '../../../../lib/protocol/replica/drop-queue.js'
+import type { Lifetimes } from '../../../../lib/protocol/replica/lifetime.js'
 import type { CellChecksums } from '../../../../lib/protocol/audit/cell-checksums.js'
 import { CounterKind } from '../../../../lib/protocol/kinds/counter.js'
 import { integer } from '../../../../lib/protocol/kinds/numbers.js'
@@ -24,6 +25,7 @@ import { storeAt } from '../../../support/stores.js'
 import { slow } from '../../../support/slow.js'
 
 const dropQueue = { isEmpty: true } as DropQueue
+const lifetimes = { isOfEarlierUse: () => false } as unknown as Lifetimes
 
 const spanMs = 1_000
 const kinds = ['counter', 'set'] as const
@@ -77,7 +79,8 @@ function counted(log: Log, encode = (body: unknown) => body as number): Checksum
     limits: { ...limits, skewMsMax: spanMs },
     kind: () => byKind[0] as Kind,
     clock: () => 0,
-    dropQueue
+    dropQueue,
+    lifetimes
   }, byKind)
 }
 
@@ -351,7 +354,8 @@ test('counts ten thousand cells per step, at most once every forty milliseconds'
     limits,
     kind: () => new CounterKind(integer),
     clock: () => 0,
-    dropQueue
+    dropQueue,
+    lifetimes
   }, [])
   checksums.countSome = (max) => asked.push(max) > 10
   for (let now = 0; now < 400; now += 1) if (checksums.count(now)) t.fail(`all is counted at ${now}`)
