@@ -20,8 +20,8 @@ import { linkFolder } from './link-folder.mjs'
 import { scratchFolder } from './scratch.js'
 import { inThread } from './thread.js'
 
-export const releasedVersion = '0.18.0'
-export const releasedCommit = '26eba516'
+export const releasedVersion = '0.19.0'
+export const releasedCommit = '60f259af1'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const cache = join(root, 'node_modules/.cache')
@@ -130,18 +130,7 @@ export function createProject(): Project {
   return new Project(folder)
 }
 
-/** Overrides settings in a tsconfig.json. */
-function configure(file: string, options: object, more: object = {}): void {
-  const config = JSON.parse(readFileSync(file, 'utf8')) as { compilerOptions: object }
-  writeFileSync(file, JSON.stringify({ ...config, ...more, compilerOptions: { ...config.compilerOptions, ...options } }))
-}
-
-/**
- * Runs the build script of the release with today's tools, and puts the package into a project.
- *
- * All that `import` and the program load is built as it was released. Tests read only the names of
- * its types, and never `require` it. So no type is checked, and dist/cjs is incomplete.
- */
+/** Runs the build script of the release with today's tools, and puts the package into a project. */
 function build(target: string): void {
   // Within node_modules, esbuild would ignore the release's tsconfig.json.
   const sources = mkdtempSync(join(tmpdir(), 'pull-gossip-released-'))
@@ -150,14 +139,10 @@ function build(target: string): void {
     run(root, 'git', 'archive', '--output', join(sources, 'sources.tar'), releasedCommit, '.', ':!test', ':!bench')
     run(sources, 'tar', '-xf', 'sources.tar')
     symlinkSync(join(root, 'node_modules'), join(sources, 'node_modules'), 'junction')
-    const manifest = readFileSync(join(sources, 'package.json'), 'utf8')
-    const entries = [...manifest.matchAll(/"\.\/dist\/cjs\/([^"]*)\.js"/g)].map(([, path]) => `${path}.ts`)
-    configure(join(sources, 'tsconfig.build.json'), { noCheck: true, declaration: true, types: [] })
-    configure(
-      join(sources, 'tsconfig.cjs.json'),
-      { declaration: true, emitDeclarationOnly: false, noResolve: true },
-      { include: entries }
-    )
+    // A newer compiler may reject the release's types.
+    const file = join(sources, 'scripts/tsconfig.build.json')
+    const config = JSON.parse(readFileSync(file, 'utf8')) as { compilerOptions: object }
+    writeFileSync(file, JSON.stringify({ ...config, compilerOptions: { ...config.compilerOptions, noCheck: true } }))
     run(sources, process.execPath, 'scripts/build.mjs')
     for (const name of ['package.json', 'README.md', 'docs', 'dist']) {
       cpSync(join(sources, name), project.path(name), { recursive: true })
