@@ -14,7 +14,7 @@ import { readingOf } from '../../../lib/base/reading.js'
 import type { Change } from '../../../lib/protocol/log/change.js'
 import { latest, type Expire } from '../../../lib/protocol/log/expire-time.js'
 import { stampAt, stampsPerMs } from '../../../lib/protocol/kinds/hybrid-clock.js'
-import type { StoreKind } from '../../../lib/host/store/added-kinds.js'
+import type { Opened, StoreKind } from '../../../lib/host/store/added-kinds.js'
 import type { BasicStore } from '../../../lib/host/store/basic-store.js'
 import { Handle, type Until } from '../../../lib/host/store/handles/handle.js'
 import type { Reading } from '../../../lib/host/store/handles/listenable.js'
@@ -223,7 +223,7 @@ export class ExpiringRegister extends Expiring<ExpiringRegisterKind, string, Jso
 export const expiringCounter: StoreKind<ExpiringCounter, TtlOptions> = {
   kind: 'expiring-counter',
   create: (limits) => new ExpiringCounterKind(limits),
-  open: (store, kind) => ({ handle: (name, options) => new ExpiringCounter(name, kind as ExpiringCounterKind, store, options) })
+  open: (store, kind) => opened((name, options) => new ExpiringCounter(name, kind as ExpiringCounterKind, store, options))
 }
 
 /**
@@ -233,7 +233,19 @@ export const expiringCounter: StoreKind<ExpiringCounter, TtlOptions> = {
 export const expiringRegister: StoreKind<ExpiringRegister, TtlOptions> = {
   kind: 'expiring-register',
   create: (limits) => new ExpiringRegisterKind(limits),
-  open: (store, kind) => ({ handle: (name, options) => new ExpiringRegister(name, kind as ExpiringRegisterKind, store, options) })
+  open: (store, kind) => opened((name, options) => new ExpiringRegister(name, kind as ExpiringRegisterKind, store, options))
+}
+
+function opened<H extends ExpiringCounter | ExpiringRegister>(
+  handle: (name: string, options?: TtlOptions) => H
+): Opened<H, TtlOptions> {
+  const clear = (name: string): boolean => {
+    const value = handle(name)
+    const hasValue = value.expire !== null
+    value.clear()
+    return hasValue
+  }
+  return { handle, clear }
 }
 
 /** The latest end of some entries; null without any. */

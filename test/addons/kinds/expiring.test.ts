@@ -9,6 +9,7 @@ import { expiringCounter, expiringRegister } from '../../../addons/entries/kinds
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
+import { holdsText } from '../records/lists.js'
 
 const kinds = [expiringCounter, expiringRegister]
 const minute = 60_000
@@ -220,4 +221,26 @@ test('never shows the loser of two simultaneous writes, also when the winner end
     t.deepEqual([...registers.map(({ value }) => value), seen.at(-1)], [later, later, later])
   }
   t.end()
+})
+
+test('ends the values at all hosts when delete or deleteAll names them', async (t) => {
+  const clock = new Clock()
+  const [a, b] = pair(clock)
+  link(a, b)
+  for (const name of ['user/7/mail', 'user/8/mail']) a.use(expiringRegister, name, options).write('ann@example.org')
+  a.use(expiringCounter, 'user/7/logins', options).increment()
+  clock.run(1_000)
+  t.deepEqual([await b.deleteAll({ prefix: 'user/7/' }), await b.deleteAll({ prefix: 'user/7/' })], [2, 0])
+  t.deepEqual([1, 2].map(() => b.delete({ kind: 'expiring-register', name: 'user/8/mail' })), [true, false])
+  clock.run(1_000)
+  t.deepEqual([a.use(expiringCounter, 'user/7/logins').value, holdsText(a, 'ann@'), holdsText(b, 'ann@')], [0, false, false])
+})
+
+test('rejects deleteAll when the store holds an expiring register, but lacks its kind', async (t) => {
+  const clock = new Clock()
+  const [a, relay] = [storeAt(clock, 'a', { kinds }), storeAt(clock, 'relay')]
+  link(a, relay)
+  a.use(expiringRegister, 'user/7/mail', options).write('ann@example.org')
+  clock.run(1_000)
+  t.equal(await relay.deleteAll({ prefix: 'user/7/' }).catch(({ code }) => code), 'ERR_OPTION')
 })

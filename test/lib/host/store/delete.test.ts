@@ -251,16 +251,24 @@ test('deletes a counter whole or not at all when its quotes just fit into four t
 
 test('deletes the names of a prefix and kind when deleteAll is called', async (t) => {
   const clock = new Clock()
-  const store = storeAt(clock, 'a', { kinds: [budget] })
+  const store = storeAt(clock, 'a')
   for (const name of ['_a', '_server/a', 'a/1', 'a/2', 'ab']) store.counter(name).increment()
   store.register('a/1').write(1)
   store.set('a/1').add('1')
-  store.use(budget, 'a/1').grant(1)
   const counts = [{ prefix: 'a/', kind: 'set' }, { prefix: 'a/' }, { prefix: 'a/' }, { prefix: '_' }]
   t.deepEqual(await Promise.all(counts.map((options) => store.deleteAll(options))), [1, 3, 0, 1])
-  t.deepEqual(store.names().map(({ kind, name }) => `${kind} ${name}`), ['counter _server/a', 'budget a/1', 'counter ab'])
+  t.deepEqual(store.names().map(({ kind, name }) => `${kind} ${name}`), ['counter _server/a', 'counter ab'])
   t.equal(await store.deleteAll({ prefix: '_server/' }), 1)
   t.end()
+})
+
+test('deletes the other names, and then rejects, when deleteAll meets a budget', async (t) => {
+  const store = storeAt(new Clock(), 'a', { kinds: [budget] })
+  store.use(budget, 'a/1').grant(1)
+  for (const name of ['a/1', 'a/2']) store.counter(name).increment()
+  t.equal(await store.deleteAll({ prefix: 'a/' }).catch(({ code }) => code), 'ERR_OPTION')
+  t.deepEqual(store.names(), [{ kind: 'budget', name: 'a/1' }])
+  t.equal(await store.deleteAll({ prefix: 'a/', kind: 'counter' }), 0, 'with a kind, it leaves the budget alone')
 })
 
 test('works in several turns, and spares new names, when deleteAll has much to do', async (t) => {
