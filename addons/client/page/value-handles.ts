@@ -241,17 +241,18 @@ export class Counter extends Value<number> {
    *
    * @throws GossipError `ERR_OPTION` if `n` is not a safe integer; `ERR_FULL`, `ERR_CLOSED`.
    */
-  increment(n = 1, options?: WriteOptions): Reading<number> {
-    return this.add(n, 1, options)
+  increment(n?: number, options?: WriteOptions): Reading<number> {
+    return this.add(arguments.length === 0 ? 1 : n, 1, options)
   }
 
   /** Subtracts `n` (default 1). Throws like `increment`. */
-  decrement(n = 1, options?: WriteOptions): Reading<number> {
-    return this.add(n, -1, options)
+  decrement(n?: number, options?: WriteOptions): Reading<number> {
+    return this.add(arguments.length === 0 ? 1 : n, -1, options)
   }
 
-  private add(n: number, sign: number, options: WriteOptions | undefined): Reading<number> {
-    if (!Number.isSafeInteger(n)) throw misuse(`counter "${this.name}" cannot count ${shownWrong(n)}: use a safe integer`)
+  private add(n: number | undefined, sign: number, options: WriteOptions | undefined): Reading<number> {
+    if (n === undefined || !Number.isSafeInteger(n))
+      throw misuse(`counter "${this.name}" cannot count ${shownWrong(n)}: use a safe integer`)
     const expiry = expiryIn(options)
     if (n !== 0 || expiry) this.context.write({ kind: 'counter', name: this.name, amount: sign * n, ...expiry }, 0)
     return this.read()

@@ -139,13 +139,13 @@ export class ExpiringCounter extends Expiring<ExpiringCounterKind, number, numbe
    * `ERR_RANGE` if this host's count would leave the safe integers; `ERR_FULL`, `ERR_CLOSED`,
    * `ERR_DISK`. Nothing is changed then.
    */
-  increment(n = 1, options?: TtlOptions): Reading<number> {
-    return this.add(this.checked(n), options)
+  increment(n?: number, options?: TtlOptions): Reading<number> {
+    return this.add(arguments.length === 0 ? 1 : this.checked(n), options)
   }
 
   /** Subtracts `n` (default 1). Like `increment`, it begins a period if there is none. */
-  decrement(n = 1, options?: TtlOptions): Reading<number> {
-    return this.add(-this.checked(n), options)
+  decrement(n?: number, options?: TtlOptions): Reading<number> {
+    return this.add(arguments.length === 0 ? -1 : -this.checked(n), options)
   }
 
   private add(n: number, options: TtlOptions | undefined): Reading<number> {
@@ -170,8 +170,8 @@ export class ExpiringCounter extends Expiring<ExpiringCounterKind, number, numbe
     return endsAt === null ? this.next(known, 0, ttlMs) : { stamp: known.stamp, floor: known.floor, endsAt, value: 0 }
   }
 
-  private checked(n: number): number {
-    if (Number.isSafeInteger(n)) return n
+  private checked(n: number | undefined): number {
+    if (n !== undefined && Number.isSafeInteger(n)) return n
     throw this.misuse(`cannot count ${shownWrong(n)}: use ${integer.hint}`)
   }
 }

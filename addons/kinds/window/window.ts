@@ -143,8 +143,8 @@ export class SlidingWindow extends Listenable<WindowKind, number> {
    * @throws GossipError `ERR_OPTION` if `n` is not a whole number above zero; `ERR_RANGE`,
    * `ERR_FULL`, `ERR_CLOSED`. Nothing is changed then.
    */
-  add(n = 1): Reading<number> {
-    this.checked(n)
+  add(given?: number): Reading<number> {
+    const n = arguments.length === 0 ? 1 : this.checked(given)
     this.store.checkOpen()
     const now = this.store.replica.clock()
     this.period(now).add(n, now)
@@ -158,8 +158,8 @@ export class SlidingWindow extends Listenable<WindowKind, number> {
    * @throws GossipError `ERR_OPTION` if `n` is not a whole number above zero; `ERR_CLOSED`,
    * `ERR_DISK`. Nothing is changed then.
    */
-  subtract(n = 1): Reading<number> {
-    let left = this.checked(n)
+  subtract(n?: number): Reading<number> {
+    let left = arguments.length === 0 ? 1 : this.checked(n)
     this.store.checkOpen()
     for (const period of this.periods(this.store.now()).reverse()) left -= period.subtract(left)
     return this.read()
@@ -171,8 +171,8 @@ export class SlidingWindow extends Listenable<WindowKind, number> {
    *
    * @throws GossipError `ERR_OPTION` if `limit` or `n` is not a whole number above zero.
    */
-  msUntilRoom(limit: number, n = 1): number {
-    let space = this.checked(limit) - this.checked(n)
+  msUntilRoom(limit: number, n?: number): number {
+    let space = this.checked(limit) - (arguments.length === 1 ? 1 : this.checked(n))
     if (space < 0) return Infinity
     const now = this.store.now()
     for (const { leavesAt, count } of this.counts(now).sort((a, b) => b.leavesAt - a.leavesAt)) {
@@ -192,7 +192,7 @@ export class SlidingWindow extends Listenable<WindowKind, number> {
     return watchOverTime(this.store, this.key, changesAt, listener)
   }
 
-  private checked(n: number): number {
+  private checked(n: number | undefined): number {
     if (isWhole(n)) return n
     throw this.misuse(`counts in whole numbers above zero, not ${shownWrong(n)}`)
   }
