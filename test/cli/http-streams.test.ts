@@ -267,8 +267,9 @@ test('resumes /events by the last event id, and reports what is lost', async (t)
 
   for (const id of ['another-7-0', 'nonsense', `${idOf(next.text())}9`]) {
     const restarted = events(t, port, '/events', { 'last-event-id': id })
-    await until(() => restarted.text().includes('skipped'))
+    await until(() => restarted.text().includes('"c4"'))
     t.match(restarted.text(), /event: skipped\ndata: \{"news":null\}/, 'of an earlier run nobody knows how much is gone')
+    t.deepEqual(told(restarted.text()), ['c0 1', 'c1 1', 'other 1', 'c2 3', 'c3 1', 'more 1', 'c4 1'], 'so all values follow')
   }
 
   const ends = newsMax + 6

@@ -3,7 +3,7 @@
  *
  * A reader has no queue, only a position in the log and one in the news. So a slow reader skips
  * superseded changes. `names` and `kind` filter, and `old` starts with the stored changes. A reader
- * resumes by its last event id.
+ * resumes by its last event id. After a restart that id means nothing, so the reader gets all stored changes.
  */
 import { changesAfter, endOf, endsNoValue, latestChangeOf, viewOfChange } from '../../../lib/host/core/inspect.js'
 import type { Named } from '../../../lib/host/store/names.js'
@@ -69,7 +69,7 @@ class ChangeReader {
     const last = /^(\w+)-(\d{1,15})-(\d{1,15})$/.exec(wanted.last ?? '')
     const [arrival, at] = [Number(last?.[2]), Number(last?.[3])]
     const isKnown = last?.[1] === run && arrival <= end && at <= news.count
-    this.arrival = isKnown ? arrival : wanted.old ? 0 : end
+    this.arrival = isKnown ? arrival : wanted.old || wanted.last !== null ? 0 : end
     this.at = isKnown ? at : news.count
     const part = news.join(() => this.sendPending())
     const scheduleRead = (): void => this.scheduleRead()
