@@ -1,6 +1,8 @@
 /**
  * Tests `changes` of lists, views and windows.
  */
+import { Readable, Writable } from 'node:stream'
+import { pipeline } from 'node:stream/promises'
 import { setImmediate as turn } from 'node:timers/promises'
 import test from 'tape'
 import { createStore, link } from '../../../index.js'
@@ -43,6 +45,17 @@ test('gives no further row after an abort, and ends a wait at return', async (t)
   for await (const change of todos.changes({ signal: abort.signal })) abort.abort(seen.push(textOf(change)))
   const [waiting] = await Promise.all([empty.next(), turn().then(() => empty.return())])
   t.deepEqual([seen, waiting.done], [['>rope'], true])
+})
+
+test('ends a pipeline of the changes of a list or a counter when its destination fails while nothing changes', async (t) => {
+  const { store, todos } = start()
+  for (const changes of [todos.changes(), store.counter('calls').changes()]) {
+    const visitor = new Writable({ objectMode: true, write: (_, __, done) => done() })
+    const piped = pipeline(Readable.from(changes), visitor).catch(String)
+    await turn()
+    visitor.destroy(new Error('gone'))
+    t.deepEqual([await piped, (await changes.next()).done], ['Error: gone', true])
+  }
 })
 
 test("gives a peer's row that arrives in the turn in which the store closes", async (t) => {
