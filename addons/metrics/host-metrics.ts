@@ -33,7 +33,6 @@ const statistics = [
   ['historyCells', 'history_cells', 'About how many of the cells are history.'],
   ['historyBytes', 'history_bytes', 'About how many of the held bytes are history.'],
   ['authors', 'authors', 'Authors that are remembered: each start of a host without a journal is one.'],
-  ['peers', 'peers', 'Peers that are connected.'],
   ['recvBytes', 'received_bytes_total', 'Bytes that came from all peers.'],
   ['sentBytes', 'sent_bytes_total', 'Bytes that went to all peers.'],
   ['recvChanges', 'received_changes_total', 'Changes that came from all peers.'],
@@ -101,12 +100,17 @@ export class HostMetrics {
   }
 
   #definePeers(add: Add): void {
-    const each = (name: string, help: string, value: (peer: PeerView) => number): void => {
-      add(`peer_${name}`, help, () => byPeer(this.#peers().map((peer) => [labelOf(peer.host), value(peer)])))
+    const each = (name: string, help: string, value: (streams: PeerView[]) => number | boolean): void => {
+      add(
+        `peer_${name}`,
+        help,
+        () => byPeer([...this.#hosts()].map(([host, streams]) => [labelOf(host), Number(value(streams))]))
+      )
     }
-    each('connected', '1 while the peer is connected; for (unnamed), how many are.', ({ connected }) => Number(connected))
-    each('silent', '1 while the peer is connected but silent; for (unnamed), how many are.', ({ silent }) => Number(silent))
-    each('lag_changes', 'Changes held here that the peer has not acknowledged, also while it is away.', ({ lag }) => lag)
+    add('peers', 'Peers that are connected.', () => [...this.#hosts().values()].filter(isConnected).length)
+    each('connected', '1 while the peer is connected; for (unnamed), how many are.', isConnected)
+    each('silent', '1 while the peer is connected but silent; for (unnamed), how many are.', isSilent)
+    each('lag_changes', 'Changes held here that the peer has not acknowledged, also while it is away.', lagOf)
     add('peer_round_trip_seconds', 'Time from the last ping to the answer of the peer.', () => {
       const longest = new Map<string, number>()
       for (const { host, rttMs } of this.#peers()) {
@@ -151,6 +155,13 @@ export class HostMetrics {
     })
   }
 
+  /** The streams of each peer. A peer has two if both ends dial. */
+  #hosts(): Map<string, PeerView[]> {
+    const hosts = new Map<string, PeerView[]>()
+    for (const peer of this.#peers()) hosts.set(peer.host, [...hosts.get(peer.host) ?? [], peer])
+    return hosts
+  }
+
   /**
    * The store's peers, and the hosts that a node keeps without expecting them. All metrics of a
    * scrape share one list, because each peer's `lag` may visit every author.
@@ -162,6 +173,20 @@ export class HostMetrics {
     const hosts = new Set(peers.map(({ host }) => host))
     return this.#listed = [...peers, ...this.node?.peers().filter(({ host }) => !hosts.has(host)) ?? []]
   }
+}
+
+function isConnected(streams: PeerView[]): boolean {
+  return streams.some(({ connected }) => connected)
+}
+
+function isSilent(streams: PeerView[]): boolean {
+  return streams.every(({ silent }) => silent)
+}
+
+/** The lag of a silent stream grows even if the peer gets all changes over another one. */
+function lagOf(streams: PeerView[]): number {
+  const heard = isSilent(streams) ? streams : streams.filter(({ silent }) => !silent)
+  return Math.max(...heard.map(({ lag }) => lag))
 }
 
 function byPeer(values: Iterable<[label: string, value: number | null]>): Sample[] {

@@ -153,3 +153,17 @@ test('lists the peers of each host once for a scrape, and anew for the next', as
   stores[1].expect('gamma')
   t.deepEqual(await samples(register, 'peer_connected'), ['{peer="gamma",host="beta"} 0'])
 })
+
+test('shows a peer and its lag once when both ends have dialled', async (t) => {
+  const [clock, register] = [new Clock(), new client.Registry()]
+  const [alpha, beta] = storesAt(clock, 'alpha', 'beta')
+  collectMetrics(alpha, { register })
+  link(alpha, beta)
+  link(beta, alpha)
+  clock.run(1_000)
+  for (const name of ['a', 'b', 'c']) alpha.counter(name).increment()
+  t.equal(alpha.peers().length, 2, 'the store has two streams')
+  t.deepEqual(await samples(register, 'peers'), ['{host="alpha"} 1'])
+  t.deepEqual(await samples(register, 'peer_connected'), ['{peer="beta",host="alpha"} 1'])
+  t.deepEqual(await samples(register, 'peer_lag_changes'), ['{peer="beta",host="alpha"} 3'])
+})
