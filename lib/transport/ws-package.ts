@@ -19,6 +19,8 @@ export function dialOptions(url: URL, ca: Buffer | undefined, signal: AbortSigna
   const proxy = proxyFor(url)
   const options = {
     ca,
+    // Firewalls such as AWS WAF refuse a request without this header, and `ws` sends none.
+    headers: { 'user-agent': 'pull-gossip' },
     maxPayload: limits.frameBytesMax,
     perMessageDeflate: false,
     autoSelectFamilyAttemptTimeout: attemptMsMax,

@@ -211,3 +211,20 @@ test('works with only the globals of React Native, and where a look at storage t
     t.deepEqual([equal, server.store.counter(name).value, errors], [8, 1, expected])
   }
 })
+
+test('sends a User-Agent when a client in Node or a node dials', async (t) => {
+  const agents = new Map<unknown, unknown>()
+  const front = createServer().on('upgrade', ({ url, headers }, socket) => {
+    agents.set(url, headers['user-agent'])
+    socket.destroy()
+  })
+  t.teardown(() => front.close())
+  await once(front.listen(0, '127.0.0.1'), 'listening')
+  const origin = `ws://127.0.0.1:${(front.address() as AddressInfo).port}`
+  const client = createInNode({ connect: `${origin}/client` }).on('backoff', () => {})
+  t.teardown(() => client.close())
+  client.counter('calls').subscribe(() => {})
+  nodeOf(t, 'b', { connect: `${origin}/node` }).on('backoff', () => {})
+  await until('both had dialled', () => agents.size === 2)
+  t.deepEqual([...agents.values()], ['pull-gossip', 'pull-gossip'])
+})
