@@ -3,7 +3,7 @@
  */
 import { isGossipError, shown, type GossipError } from '../../../lib/base/errors.js'
 import { printedAs } from '../../../lib/base/inspectable.js'
-import { noEncoder, notBytes } from '../../../lib/base/connection-failures.js'
+import { blobInput, noEncoder, notBytes } from '../../../lib/base/connection-failures.js'
 import { encoder } from '../../../lib/base/json.js'
 import type { Duplex, Source } from '../../../lib/base/pull.js'
 import { checkOptions, whole } from '../../../lib/base/option-rules.js'
@@ -106,6 +106,7 @@ function viewOf(chunk: unknown): ArrayBufferView | null {
   if (ArrayBuffer.isView(chunk)) return chunk
   // `instanceof` fails for a buffer of another realm.
   if (({}).toString.call(chunk) === '[object ArrayBuffer]') return new Uint8Array(chunk as ArrayBuffer)
+  if (({}).toString.call(chunk) === '[object Blob]') throw blobInput()
   // The `Uint8ArrayList` of libp2p.
   const joined: unknown = has(chunk, 'subarray') ? (chunk as { subarray(): unknown }).subarray() : null
   return ArrayBuffer.isView(joined) ? joined : null

@@ -143,3 +143,9 @@ test('names a field only if that field is a carrier', (t) => {
   port.close()
   t.end()
 })
+
+test('names the option of pull-ws when the carrier delivers a Blob', async (t) => {
+  const source = (abort: unknown, cb: (end: unknown, data?: Blob) => void): void => cb(abort, new Blob(['{}\n\n']))
+  const ended = new Promise((onEnd) => replicate(sideOf(t, 'alpha').store, { source, sink() {} }, { onEnd }))
+  t.match(String(await soon(ended)), /ERR_FRAME.*Blobs.*binary: true/)
+})

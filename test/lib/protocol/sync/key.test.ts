@@ -613,6 +613,13 @@ test('joins a host with the bare key when the key is the content of a key file',
   t.end()
 })
 
+test('names the encoding when a key file in UTF-16 was read as UTF-8', (t) => {
+  const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
+  for (const file of [utf16(`\ufeff${key}\r\n`), utf16(`\ufeff${key}`).swap16(), utf16(key)])
+    for (const given of [String(file), [key, String(file)]]) t.throws(() => new Fort({ key: given }), /ERR_OPTION.*UTF-16/)
+  t.end()
+})
+
 test('throws when the content of a key file is long enough only by its comments', (t) => {
   const comment = '# Put the key of the network on the next line.\n'
   for (const content of [comment, `${comment}changeme\n`, ' '.repeat(16), Buffer.from(`\ufeff${comment}`, 'utf16le')])
