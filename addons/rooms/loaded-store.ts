@@ -7,7 +7,6 @@
 import { misuse } from '../../lib/base/errors.js'
 import type { Slicer } from '../../lib/base/slices.js'
 import { realTime } from '../../lib/base/time.js'
-import { warnOnce } from '../../lib/base/warn.js'
 import { authorityOf, type Authorize } from '../../lib/host/core/authorize.js'
 import type { Core } from '../../lib/host/core/core.js'
 import { promiseOf } from '../../lib/host/core/journal-closer.js'
@@ -193,8 +192,7 @@ export class LoadedStore {
     const hasCheckedStamps = isToServer && this.core.encryption === undefined && chosenStamps(this.options) === undefined
     // As on a WebSocket, only a key shows that a visitor is no page.
     const isPublic = !isToServer && !isLocal && this.core.replica.accessControl.handshake === null
-    const onServerName = (): void => warnOnce(this.core, 'server', serverNamesText, 'set the right server in authorize')
-    const options = { ...sessionOptions({}), id, isLocal, hasCheckedStamps, isPublic, onServerName }
+    const options = { ...sessionOptions({}), id, isLocal, hasCheckedStamps, isPublic }
     const { session, stream } = this.core.open(options, { onEnd, isInRoom: true })
     return new RoomSession(this.core, session, stream, isWhole)
   }
@@ -243,5 +241,3 @@ export class LoadedStore {
     await promiseOf((done) => writer.scrubber.scrubNow(done)).catch((error: unknown) => void this.core.emitError(error))
   }
 }
-
-const serverNamesText = 'a room without a key keeps the names that begin with _server/ from its peers, which may be web pages.'

@@ -13,9 +13,9 @@ const minute = 60_000
 
 const misfortunes: Record<string, HostOptions> = {
   'refuses all writes': { authorize: () => ({ write: false }) },
-  'refuses some writes': { authorize: () => ({ write: ({ name }) => !/[37]$/.test(name) }) },
+  'refuses some writes': { authorize: () => ({ server: true, write: ({ name }) => !/[37]$/.test(name) }) },
   'refuses relayed writes': { authorize: () => ({ relay: false, sets: true, expire: true, delete: true }) },
-  'hides some names': { authorize: () => ({ read: ({ name }) => !/[258]$/.test(name) }) },
+  'hides some names': { authorize: () => ({ server: true, read: ({ name }) => !/[258]$/.test(name) }) },
   'is full': { limits: { cellsMax: 100 } },
   'has small quotas': { limits: { authorBytesMax: 30_000 } },
   'knows few authors': { limits: { authorsMax: 2 } },

@@ -219,7 +219,7 @@ export class ClientServer implements ClientSessionContext {
   #authorize({ user, client }: Connection, address: string | null): ClientWrites {
     const { store, store: { replica: { accessControl } } } = this
     if (accessControl.handshake !== null && client !== 'keyless') throw keylessClient()
-    const access = { id: user ?? address, host: null, isPublic: true }
+    const access = { id: user ?? address, host: null, isPublic: true, isPage: true }
     return new ClientWrites(store, accessControl.authorize(access, { host: clientHost, life: '' }))
   }
 

@@ -3,7 +3,6 @@
  */
 import type { Core } from '../../../lib/host/core/core.js'
 import type { CloseReason, Link } from '../../dial/link.js'
-import { GossipError } from '../../../lib/base/errors.js'
 import type { Access } from '../../../lib/protocol/sync/access/access.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'
 import { digestOfUser } from '../../../lib/protocol/wire/user-digest.js'
@@ -61,7 +60,7 @@ export class OpenLinks {
       id: connection.user ?? link.uri ?? link.address,
       host: connection.host ?? null,
       user: connection.user === undefined ? undefined : digestOfUser(connection.user),
-      ...this.#accessOf(link, connection),
+      ...this.#accessOf(connection),
       expected: false,
       send: true,
       receive: true,
@@ -100,27 +99,10 @@ export class OpenLinks {
     for (const { connection } of this.#all.values()) connection.destroy()
   }
 
-  /**
-   * Decides whether a peer may be a web page. If it may as well be a server, the first name that is
-   * kept from it is reported.
-   */
-  #accessOf(link: Link, { isPublic = false, origin }: Connection): Pick<Access, 'isPublic' | 'onServerName'> {
-    if (origin !== undefined) return { isPublic: true }
-    if (!isPublic || this.core.replica.accessControl.handshake !== null) return {}
-    let isReported = false
-    const report = (): void => {
-      const problem =
-        'names that begin with _server/ are not sent over a WebSocket without a key, because the peer may be a web page'
-      const remedy = 'Rate limits and Socket.IO need them: give all servers a key, or set the right server in authorize.'
-      this.links.reportRefusal('right', link.address ?? link.uri, new GossipError('ERR_RIGHT', `${problem}. ${remedy}`))
-    }
-    return {
-      isPublic,
-      onServerName: () => {
-        if (!isReported) this.core.time.soon(report)
-        isReported = true
-      }
-    }
+  /** Where web pages can connect, only a key shows that a peer is none. */
+  #accessOf({ isPublic = false, origin }: Connection): Pick<Access, 'isPublic' | 'isPage'> {
+    const isPage = origin !== undefined
+    return { isPage, isPublic: isPage || (isPublic && this.core.replica.accessControl.handshake === null) }
   }
 
   #remove(link: Link): void {

@@ -90,9 +90,11 @@ export class Mesh implements MemberNode, NodeMesh {
     const address = this.addressOf(session)
     const isServer = session.permit?.isServer !== false
     if (isServer && (isProven || address === null || scopeOf(address) !== 'public')) return true
-    if (isProven) return false
-    const why = !isServer ? 'is connected by WebSocket, and may be a web page' : `has the public address ${address}`
-    this.#report('untrusted', `${session.name} is no member, because it ${why}. Give all hosts a key, or certificates.`)
+    if (isProven && session.permit?.mayBeServer !== true) return false
+    const why = isServer
+      ? `has the public address ${address}. Give all hosts a key, or certificates`
+      : 'lacks the right server. Add server: true to the rights that authorize returns, or on a WebSocket, give all hosts a key'
+    this.#report('untrusted', `${session.name} is no member, because it ${why}.`)
     return false
   }
 

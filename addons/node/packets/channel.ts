@@ -82,5 +82,5 @@ export class Channel extends Emitter<ChannelEvents> {
  */
 export function canCarry({ peer, permit }: Session, { ch: channel }: Packet): boolean {
   if (channel === undefined) return true
-  return peer?.greeting.features.has('channels') === true && (permit?.isServer !== false || !isServerName(channel))
+  return peer?.greeting.features.has('channels') === true && (!isServerName(channel) || permit?.checkServer() !== false)
 }

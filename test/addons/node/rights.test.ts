@@ -43,7 +43,7 @@ async function siteOf(t: Test, options: Partial<NodeOptions> = {}): Promise<Site
 const sites: Record<string, Partial<NodeOptions>> = {
   'there is no authorize': {},
   'authorize returns true': { authorize: () => true },
-  'authorize lets it read everything': { authorize: () => ({ read: true, write: true }) },
+  'authorize lets it read everything': { authorize: ({ host }) => ({ read: true, write: true, server: host === 'server' }) },
   'it knows the key': { key: 'a key that pages know, too' }
 }
 
@@ -119,33 +119,58 @@ test('sends the names of servers by WebSocket when authorize grants the right', 
   t.deepEqual([site, server, page].map(({ store }) => store.counter('_server/hits').value), [2, 2, 0])
 })
 
-/** Links two servers by WebSocket. Each has counted a hit and a visit. */
-async function serversOf(t: Test, key?: string): Promise<{ servers: [GossipNode, GossipNode]; refusals: string[] }> {
-  const a = nodeOf(t, 'a', { listen: 'ws://127.0.0.1:0', ...key !== undefined && { key } })
+/** Links two servers, which have each counted a hit and a visit. */
+async function serversOf(t: Test, scheme: string, options: Partial<NodeOptions>): Promise<GossipNode[]> {
+  const a = nodeOf(t, 'a', { listen: `${scheme}://127.0.0.1:0`, ...options })
   await listening(a)
-  const b = nodeOf(t, 'b', { connect: a.info() ?? [], key, expect: ['a'] })
-  a.store.expect('b')
-  const refusals: string[] = []
-  for (const node of [a, b]) {
-    node.on('refused', (why, _address, error) => refusals.push(`${node.host} ${why} ${error?.message}`))
-    for (const name of ['_server/hits', '_server/more', 'visits']) node.store.counter(name).increment()
-  }
-  await Promise.all([a.ready(), b.ready()])
-  return { servers: [a, b], refusals }
+  const b = nodeOf(t, 'b', { connect: a.info() ?? [], ...options })
+  for (const { store } of [a, b]) for (const name of ['_server/hits', '_server/more', 'visits']) store.counter(name).increment()
+  await until('both have the visits', () => [a, b].every(({ store }) => store.counter('visits').value === 2))
+  return [a, b]
 }
 
-test('sends the names of servers by WebSocket when the network has a key', async (t) => {
-  const { servers, refusals } = await serversOf(t, 'a key that only servers know')
-  t.deepEqual(await Promise.all(servers.map(({ store }) => store.settled())), [['b'], ['a']])
-  t.deepEqual([servers.map(({ store }) => store.counter('_server/hits').value), refusals], [[2, 2], []])
+const key = 'a key that only servers know'
+
+/** The last column has the remedy that each server must be told, if they do not share the names. */
+const pairs: [when: string, scheme: string, options: Partial<NodeOptions>, remedy?: RegExp][] = [
+  ['a WebSocket has a key', 'ws', { key }],
+  ['a WebSocket has no key', 'ws', {}, /give all servers a key/],
+  ...['tcp', 'ws'].flatMap((scheme): typeof pairs => [
+    [`their rights on ${scheme} say server`, scheme, { authorize: () => ({ server: true, sets: false }) }],
+    [`their rights on ${scheme} leave out server`, scheme, { key, authorize: () => ({ sets: false }) }, /return server: true/]
+  ])
+]
+
+for (const [when, scheme, options, remedy] of pairs) {
+  test(`${remedy ? 'warns both servers once that they count apart' : 'shares the names of servers'} when ${when}`, async (t) => {
+    const warnings = t.capture(process, 'emitWarning')
+    const servers = await serversOf(t, scheme, options)
+    t.deepEqual(servers.map(({ store }) => store.counter('_server/hits').value), remedy ? [1, 1] : [2, 2])
+    t.deepEqual(warnings().map(({ args: [text] }) => remedy?.test(String(text))), remedy ? [true, true] : [])
+    if (remedy) t.deepEqual(await Promise.all(servers.map(({ store }) => store.settled({ peers: 'connected' }))), [[], []])
+  })
+}
+
+test('warns of no visitor when it is a page, or its rights say that it is no server', async (t) => {
+  const warnings = t.capture(process, 'emitWarning')
+  const { site, page } = await siteOf(t, { authorize: ({ host }) => host === 'page' ? { write: true } : { server: false } })
+  for (const name of ['_server/hits', 'visits']) site.store.counter(name).increment()
+  await until('the page has the counter', () => page.store.counter('visits').value === 1)
+  t.deepEqual(warnings(), [])
 })
 
-test('tells both ends once, and stays coherent, when a WebSocket without a key withholds names', async (t) => {
-  const { servers, refusals } = await serversOf(t)
-  await until('both have reported', () => refusals.length === 2)
-  t.deepEqual(servers.map(({ store }) => [store.counter('_server/hits').value, store.counter('visits').value]), [[1, 2], [1, 2]])
-  t.match(refusals.sort().join('\n'), /^a right ERR_RIGHT.*give all servers a key.*\nb right ERR_RIGHT.*$/)
-  t.deepEqual(await Promise.all(servers.map(({ store }) => store.settled({ peers: 'connected' }))), [[], []])
+test('warns when a channel of servers is kept from a peer whose rights leave out server', async (t) => {
+  const [site] = await pairOf(t, { packets: true })
+  const warnings = t.capture(process, 'emitWarning')
+  t.equal(site.channel('_server/jobs').send('guest', 1), 'refused')
+  t.match(String(warnings()[0]?.args[0]), /"guest".*server: true/)
+})
+
+test('reports a host that cannot join a keyed mesh because its rights leave out server', async (t) => {
+  const site = nodeOf(t, 'site', { listen: loopback, key, mesh: true, authorize: () => ({ sets: true }) })
+  await listening(site)
+  nodeOf(t, 'server', { connect: site.info() ?? [], key, mesh: true }).on('meshProblem', () => {})
+  t.match((await next(site, 'meshProblem')).join(), /untrusted.*server: true/)
 })
 
 test('sends the withheld names when a peer gets the right later', async (t) => {

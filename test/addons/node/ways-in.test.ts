@@ -111,8 +111,7 @@ const stores: Record<string, Way> = {
     ).on('refused', ignore)
     return storeVisit(hub, node.store, node)
   },
-  'a node without the right server': async (t, authorize) =>
-    nodeVisit(t, (peer) => ({ server: false, ...authorize(peer) as Rights })),
+  'a node in memory': async (t, authorize) => nodeVisit(t, authorize),
   'a page with rooms': async (t, authorize) => {
     const [hub, address] = await roomAt(t, authorize, false)
     const rooms = closed(t, await createRooms({ host: 'visitor', journal: scratchFolder() }))
@@ -248,6 +247,7 @@ testTogether('refuses a large increment when a decrement in the same change hide
 
 testTogether('binds another server only by the names that it writes, unless its relay is restricted', async (t) => {
   const rights: Rights = {
+    server: true,
     write: ({ name, amount = 0 }) => name !== 'open' && amount <= 1,
     sets: false,
     expire: false,
@@ -271,7 +271,7 @@ testTogether('grants sets, expire and delete to a store, and not to a client, wh
 /** Returns a hub and its visitor in virtual time, and the hub's refusals. */
 function timedVisit(rights: Rights): { clock: Clock; hub: Store; visitor: Store; refusals: unknown[]; cut(): void } {
   const [clock, refusals] = [new Clock(), [] as unknown[]]
-  const hub = storeAt(clock, 'hub', { authorize: ({ host }) => host === 'other' || { server: false, ...rights } }).on(
+  const hub = storeAt(clock, 'hub', { authorize: ({ host }) => host === 'other' || rights }).on(
     'refused',
     (one) => refusals.push(one)
   )

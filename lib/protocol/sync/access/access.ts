@@ -37,10 +37,10 @@ export type Access = {
   id: string | null
   /** The host that the stream was made for. */
   host: string | null
-  /** Whether the peer may be a web page. It then lacks the right `server` by default. */
+  /** Whether the peer may be a web page. It then gets the right `server` only from an object of rights. */
   isPublic?: boolean | undefined
-  /** Called whenever that default keeps a name from the peer. */
-  onServerName?: (() => void) | undefined
+  /** Whether the peer says that it is a web page, and so is not a server that lacks that right by mistake. */
+  isPage?: boolean | undefined
 }
 
 /**
@@ -104,6 +104,7 @@ export type Write = Place & Content & {
 /**
  * What a peer may do, as your `authorize` function returns it. Name at least one permission. **One
  * that you leave out keeps its default**, which is true for `read`, `write`, `relay` and `packets`.
+ * The peer is a visitor, however it connects, unless you say `server: true`.
  * One that is `undefined` is denied. A function must not be async, and grants only by `true`.
  */
 export type Rights = {
@@ -131,9 +132,8 @@ export type Rights = {
    */
   packets?: boolean | ((channel: string | null) => boolean) | undefined
   /**
-   * Whether the peer may use the names and channels that begin with `_server/`. The other rights
-   * still apply to them. Default: false for web pages, and for every peer on a WebSocket unless
-   * the network has a `key`; true for all others.
+   * Whether the peer is one of your servers, and not a visitor. Only a server may use the names and
+   * channels that begin with `_server/`, and join a mesh. The other rights still apply. Default false.
    */
   server?: boolean | undefined
   /**
@@ -171,14 +171,15 @@ export class Permit {
     readonly host: string,
     /** The writes of a client are checked in `addons/client/server/client-writes.ts`. */
     readonly rights: Rights,
-    private readonly onServerName?: () => void,
+    /** Is told when something is kept from a peer that may be a server, because nobody has said that it is one. */
+    private readonly onDoubt?: () => void,
     /** The user's own `read`. Unlike the one in `rights`, it may throw, and reports no error. */
     private readonly unguardedRead = rights.read,
     /** Denies a store the further rights that `rights` leaves out, and is told when a write needs one. */
     private readonly onLeftOut?: (right: FurtherRight) => void
   ) {
     this.partial = (rights.read ?? true) !== true
-    this.isServer = rights.server ?? true
+    this.isServer = rights.server === true
     this.write = rights.write ?? rights.read ?? true
     const { write, relay = true, sets, expire, delete: deletes } = rights
     const isRestricted = typeof write === 'function' || [sets, expire, deletes].some((one) => (one ?? !onLeftOut) !== true)
@@ -188,6 +189,17 @@ export class Permit {
   /** Whether the peer may read, write and relay without restriction. */
   get hasAll(): boolean {
     return !this.partial && this.write === true && (this.rights.relay ?? true) === true
+  }
+
+  /** Whether the peer lacks the right `server` only by default, and is not known to be a web page. */
+  get mayBeServer(): boolean {
+    return !this.isServer && this.onDoubt !== undefined
+  }
+
+  /** Returns `isServer`, for a caller that otherwise keeps something from the peer. The user is warned if that may be a mistake. */
+  checkServer(): boolean {
+    if (!this.isServer) this.onDoubt?.()
+    return this.isServer
   }
 
   /** Whether the peer may read a change. */
@@ -237,10 +249,7 @@ export class Permit {
 
   /** Whether the peer may read or write a name. The author of a write defaults to the peer. */
   allows(access: 'read' | 'write', kind: string, name: string, write?: Partial<Write>): boolean {
-    if (!this.isServer && isServerName(name)) {
-      this.onServerName?.()
-      return false
-    }
+    if (isServerName(name) && !this.checkServer()) return false
     const [{ read = true }, canWrite] = [this.rights, this.write]
     if (access === 'read') return typeof read === 'function' ? read({ kind, name }) : read
     return typeof canWrite === 'function' ? canWrite({ kind, name, author: this.host, ...write }) : canWrite
@@ -248,7 +257,7 @@ export class Permit {
 
   /** Whether the peer may send a packet or a question on a channel. */
   canSend(channel: string | null): boolean {
-    if (!this.isServer && isServerName(channel ?? '')) return false
+    if (isServerName(channel ?? '') && !this.checkServer()) return false
     const { packets = true } = this.rights
     return typeof packets === 'function' ? packets(channel) : packets
   }

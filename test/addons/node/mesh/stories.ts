@@ -100,7 +100,7 @@ export const stories = {
   'exchanges no list with a peer that lacks a right': {
     sees: [['a there'], [], ['b there', 'c there'], ['a unlisted']],
     async play(fleet) {
-      await line(fleet, 'abc', { a: { authorize: () => ({ relay: false }) } })
+      await line(fleet, 'abc', { a: { authorize: () => ({ server: true, relay: false }) } })
       return [membersOf(fleet, 'a'), doubtsOf(fleet, 'a'), membersOf(fleet, 'b'), doubtsOf(fleet, 'b')]
     }
   },
@@ -109,7 +109,7 @@ export const stories = {
     sees: [['b missing', 'c missing'], ['a unlisted']],
     async play(fleet) {
       let relay = true
-      await line(fleet, 'abc', { a: { authorize: () => ({ relay }) } })
+      await line(fleet, 'abc', { a: { authorize: () => ({ server: true, relay }) } })
       relay = false
       fleet.node('a').core.reauthorize()
       await fleet.run(100)

@@ -122,7 +122,7 @@ test('shows no obstacle when a write expires on its way', (t) => {
 const deafWriters: [string, Setup][] = [
   ['receives nothing', { near: { receive: false } }],
   ['refuses the removal', { ours: { authorize: () => ({ write: false }) } }],
-  ['may not read the removal', { theirs: { authorize: () => ({ read: () => false, write: true }) } }]
+  ['may not read the removal', { theirs: { authorize: () => ({ read: () => false, write: true, sets: true }) } }]
 ]
 
 for (const [how, { ours, theirs, near }] of deafWriters) {

@@ -370,7 +370,7 @@ function forgedDeletion(t: Test): void {
   t.deepEqual(forgeQuote({ relay: false, delete: false }, true), refused, 'a reset may not hide future counts')
   t.deepEqual(forgeQuote({ relay: false }, false, 1), refused, 'the right is denied if it is left out')
   t.deepEqual(forgeQuote({ relay: false, delete: true }, false, 1), hidden)
-  t.deepEqual(forgeQuote({ delete: false }, false, 1), hidden, 'a server may forward the deletions of its clients')
+  t.deepEqual(forgeQuote({ server: true, delete: false }, false, 1), hidden, 'a server may forward the deletions of its clients')
   t.deepEqual(forgeQuote({ relay: false, delete: true }), [2, []], 'a host counts on above a quote that exceeds its own total')
   t.end()
 }

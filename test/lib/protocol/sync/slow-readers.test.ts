@@ -40,8 +40,8 @@ const overloads: [when: string, LineOptions, Trouble?][] = [
   ['both directions are overloaded', {}, (line) => line.overwrite(line.reader, line.writer)],
   ['the reader writes a little', {}, (line) => line.every(50, () => line.reader.store.counter('moves').increment())],
   ['the stream only sends', { stream: { receive: false } }],
-  ['the writer filters', { writer: { authorize: () => ({ read: isPublic }) } }, writeSecrets],
-  ['the reader refuses changes', { reader: { authorize: () => ({ write: isPublic }) } }, writeSecrets]
+  ['the writer filters', { writer: { authorize: () => ({ server: true, read: isPublic }) } }, writeSecrets],
+  ['the reader refuses changes', { reader: { authorize: () => ({ server: true, write: isPublic }) } }, writeSecrets]
 ]
 
 for (const [when, options, trouble] of overloads) {
