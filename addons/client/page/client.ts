@@ -3,7 +3,7 @@
  */
 import { asyncDispose } from '../../../lib/base/dispose.js'
 import { checkWait, onAbort, type ReadyOptions } from '../../../lib/base/abort.js'
-import { failProcess } from '../../../lib/base/before-exit.js'
+import { failAtExit, failProcess } from '../../../lib/base/before-exit.js'
 import { Emitter, type Events } from '../../../lib/base/emitter.js'
 import { EventNameCheck } from '../../../lib/base/event-name-check.js'
 import { GossipError, isGossipError, misuse, shown, wrongOption } from '../../../lib/base/errors.js'
@@ -124,6 +124,9 @@ const forgottenText =
 const unconfirmedText = 'the client has closed before the server confirmed its latest writes, so they may be lost. ' +
   'Await settled() before close(), or listen to the event unsure. In a page with IndexedDB, the option keep saves them.'
 
+const cutOffText = 'the process is exiting before the server has confirmed the latest writes of a client, so they may be lost. ' +
+  'Await close() before you call process.exit(), or listen to the event unsure.'
+
 const clientEvents = /* @__PURE__ */ new EventNameCheck<ClientEvents, { closing: unknown; time: Time }>(
   'a client',
   {
@@ -190,6 +193,7 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
   readonly time: Time
   /** @internal */
   closing: Promise<void> | undefined
+  private cancelExitCheck: (() => void) | undefined
 
   /** @internal */
   constructor(options: ClientOptions, scope: Scope, time: Time, usual: SocketSource | undefined = scope.WebSocket) {
@@ -213,7 +217,10 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
           if (!this.emitError(error)) warnOnce(this, error.message, error.message, 'listen to the event error')
         },
         call: (listener) => this.call(listener),
-        write: () => this.status.notify(),
+        write: () => {
+          this.cancelExitCheck ??= failAtExit(time, () => this.lossAtExit())
+          this.status.notify()
+        },
         review: () => this.review()
       }
     )
@@ -383,6 +390,7 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
     const isDone = (): boolean => replicator.isSettled() || replicator.link?.isActive !== true
     const end = async (): Promise<void> => {
       await replicator.close()
+      this.cancelExitCheck?.()
       this.review()
     }
     return (this.closing ??= isDone() ? end() : this.wait('closed', { timeoutMs: closeMs }, isDone).then(end, end))
@@ -441,6 +449,16 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
       cancel()
       cancelAbort()
     })
+  }
+
+  /** While a server renders, a client has no link, and the browser repeats its writes. */
+  private lossAtExit(): Pick<Error, 'message'> | null {
+    const { replicator } = this
+    const writes = replicator.link === null ? [] : replicator.unanswered
+    if (writes.length === 0) return null
+    if (!this.hasListeners('unsure')) return { message: cutOffText }
+    this.emit('unsure', writes)
+    return null
   }
 
   /** Returns the link. Throws if the client cannot dial. */

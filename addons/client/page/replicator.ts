@@ -124,6 +124,11 @@ export class Replicator implements ValueContext {
     return this.isClosed ? 0 : this.#outboxStorage?.lent.size ?? 0
   }
 
+  /** The writes that `close` would report as unsure. */
+  get unanswered(): Write[] {
+    return writesOf(this.outbox.kept.flatMap(withReplaced))
+  }
+
   get isClosed(): boolean {
     return this.#state === 'closed'
   }
