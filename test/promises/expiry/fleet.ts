@@ -1,5 +1,5 @@
 /**
- * Runs a hub and two edges, and takes them off the network in the ways that real hosts leave it.
+ * Runs a hub and its edges, and takes them off the network in the ways that real hosts leave it.
  */
 import type { Store } from '../../../index.js'
 import type { RoomJournals } from '../../../addons/entries/rooms.js'
@@ -11,17 +11,23 @@ import { journalsInMemory } from '../world/journals.js'
 import { minute, second, WorldTime } from '../world/time.js'
 import type { Product, Running, Sort } from './hosts.js'
 import { Machine } from './machine.js'
+import { shapes } from './weathers.js'
+
+/** For each host, the peers that it dials. The hub is first. */
+export type Links = Readonly<Record<string, readonly string[]>>
 
 export type Host = {
   name: string
   product: Product
   /** How far its clock is ahead. */
   aheadMs: number
+  /** The peers that it waits for from its start. */
+  expect: readonly string[]
   journals: RoomJournals
   machine: Machine
   /** Null while it is down. */
   running: Running | null
-  /** Whether it is connected. */
+  /** Whether it is on the network. */
   isOnline: boolean
 }
 
@@ -37,20 +43,24 @@ export class Fleet {
   readonly #pages: Pages
   readonly #chance: Chance
   #wires: { wire: Wire; ends: Host[] }[] = []
+  /** During a split, the hosts on one side of it. */
+  #side: readonly string[] = []
 
   constructor(
     private readonly sort: Sort,
     private readonly room: string,
     seed: number,
-    setUp: (name: string) => Pick<Host, 'product' | 'aheadMs'>
+    setUp: (name: string) => Pick<Host, 'product' | 'aheadMs'> & Partial<Pick<Host, 'expect'>>,
+    private readonly links: Links = shapes.star
   ) {
     this.#pages = new Pages(seed)
     this.#chance = new Chance(seed)
     const { clock } = this.#pages
     this.time = new WorldTime(clock, clock.epoch)
-    this.hosts = ['hub', 'ann', 'bob'].map((name) => (
+    this.hosts = Object.entries(links).map(([name, expect]) => (
       {
         name,
+        expect,
         ...setUp(name),
         journals: journalsInMemory(clock),
         machine: new Machine(clock),
@@ -90,20 +100,42 @@ export class Fleet {
     await this.time.run(second)
   }
 
-  /** Connects a running host with each connected one that it has a link to. */
+  /** Connects a running host with each peer that it has a link to, and can reach. */
   connect(host: Host): void {
-    for (const { wire, ends } of this.#wires) if (ends.includes(host)) wire.cut()
-    this.#wires = this.#wires.filter(({ ends }) => !ends.includes(host))
-    for (const peer of this.hosts) {
-      const isLinked = this.sort.isMesh === true || [host, peer].includes(this.hub)
-      if (peer !== host && peer.isOnline && isLinked) this.#link(host === this.hub ? [peer, host] : [host, peer])
-    }
+    this.#cut((ends) => ends.includes(host))
     host.isOnline = true
+    for (const peer of this.#peersOf(host)) this.#link(host, peer)
   }
 
-  /** Lends a host's store, after `ready()` if the host has all the peers that it expects. */
+  /** Cuts the links between some hosts and all others. */
+  split(side: readonly string[]): void {
+    this.#side = side
+    this.#cut((ends) => new Set(ends.map(({ name }) => side.includes(name))).size > 1)
+  }
+
+  /** Ends the split. */
+  heal(): void {
+    const side = this.hosts.filter(({ name }) => this.#side.includes(name))
+    this.#side = []
+    for (const host of side) for (const peer of this.#peersOf(host)) if (!side.includes(peer)) this.#link(host, peer)
+  }
+
+  /** The hosts that get a host's writes, directly or through others. That includes the host itself. */
+  reachOf(host: Host): Host[] {
+    const reached = new Set([host])
+    for (const one of reached) for (const peer of this.#peersOf(one)) reached.add(peer)
+    return this.hosts.filter((one) => reached.has(one))
+  }
+
+  /** The peers that a host dials, if it is connected with all of them. */
+  awaitedBy(host: Host): Host[] {
+    const dialled = this.#peersOf(host).filter((peer) => this.#dials(host, peer))
+    return dialled.length === this.links[host.name]?.length ? dialled : []
+  }
+
+  /** Lends a host's store, after `ready()` if the host has all the peers that it dials. */
   async use(host: Host, act: (store: Store) => void): Promise<void> {
-    const hasPeers = this.sort.isMesh === true ? this.hosts.every(({ isOnline }) => isOnline) : host.isOnline && host !== this.hub
+    const hasPeers = this.awaitedBy(host).length > 0
     const using = host.running?.use?.(async (store) => {
       if (hasPeers) await store.ready()
       act(store)
@@ -123,9 +155,24 @@ export class Fleet {
     return this.#pages.page({ route: () => ({ dial }), user: 'carl' })
   }
 
-  #link(ends: [Host, Host]): void {
+  #dials(host: Host, peer: Host): boolean {
+    return this.links[host.name]?.includes(peer.name) === true
+  }
+
+  #peersOf(host: Host): Host[] {
+    const canReach = ({ isOnline, name }: Host) => isOnline && this.#side.includes(name) === this.#side.includes(host.name)
+    return this.hosts.filter((peer) => host.isOnline && canReach(peer) && (this.#dials(host, peer) || this.#dials(peer, host)))
+  }
+
+  #cut(isCut: (ends: Host[]) => boolean): void {
+    for (const { wire, ends } of this.#wires) if (isCut(ends)) wire.cut()
+    this.#wires = this.#wires.filter(({ ends }) => !isCut(ends))
+  }
+
+  #link(one: Host, other: Host): void {
+    const ends: [Host, Host] = this.#dials(one, other) ? [one, other] : [other, one]
     const endOf = ({ name, machine, running }: Host, peer: Host) => (
-      { name, process: machine.process, stream: (running as Running).createStream(peer.name) }
+      { name, process: machine.process, stream: (running as Running).createStream(peer.name, peer === ends[1]) }
     )
     const count: NonNullable<ConstructorParameters<typeof Wire>[3]['toServer']> = (read) => (abort, cb) =>
       read(abort, (end, frame) => {

@@ -22,6 +22,7 @@ export type Start = {
   name: string
   room: string
   product: Product
+  expect: readonly string[]
   journals: RoomJournals
   world: WorldTime
   clocks: { time: Machine; now: () => number; random: () => number }
@@ -31,7 +32,7 @@ export type Start = {
 export type Running = {
   /** Lends the store. A room is opened for each use, so it can leave memory in between. Undefined at a host that cannot read. */
   use?: (act: (store: Store) => Promise<void> | void) => Promise<void>
-  createStream(peer: string): Duplex<unknown, unknown>
+  createStream(peer: string, isDialling: boolean): Duplex<unknown, unknown>
   /** Serves a client. */
   accept?: (connection: Connection) => void
   close(): Promise<unknown>
@@ -39,9 +40,9 @@ export type Running = {
 
 export type Sort = {
   mode: Mode
-  /** Whether the two edges are also linked with each other. */
-  isMesh?: boolean
-  /** How long a write may take to reach all hosts. Default: three seconds. */
+  /** Whether an edge can only connect to the hub. */
+  isStar?: boolean
+  /** How long a write may take to get from one edge of a star to the other. Default: three seconds. */
   arrivalMs?: number
   startHub(start: Start): Promise<Running>
   startEdge(start: Start): Promise<Running>
@@ -64,20 +65,21 @@ async function optionsOf(mode: Mode, { name, room, world }: Start, more: RoomOpt
   return { ...options, ...more, limits: { ...options.limits, ...limits } }
 }
 
-/** The hub's visitors come and go. Every other stream has an `id`, which alone makes its peer expected. */
-function runningOf(store: Store, { onError }: Start, hasVisitors: boolean): Running {
+/** A host's visitors come and go. It waits only for the peers that it dials. */
+function runningOf(store: Store, { onError }: Start): Running {
   store.on('error', (error) => error !== offline && onError(error)).on('undelivered', () => {})
   return {
     use: async (act) => act(store),
-    createStream: (id) => store.createStream({ id, expected: !hasVisitors, onEnd() {} }),
+    createStream: (id, expected) => store.createStream({ id, expected, onEnd() {} }),
     close: () => store.close()
   }
 }
 
-async function startStore(mode: Mode, start: Start, more: RoomOptions, hasVisitors = false): Promise<Running> {
+async function startStore(mode: Mode, start: Start): Promise<Running> {
   const { name, room, product, journals, clocks } = start
-  const options = { ...await optionsOf(mode, start, more), ...clocks, journal: await journals.open(room) }
-  return runningOf(product.createStore({ ...options, host: modes[mode].hostOf(name) }), start, hasVisitors)
+  const expect = start.expect.map((peer) => modes[mode].hostOf(peer))
+  const options = { ...await optionsOf(mode, start, { expect }), ...clocks, journal: await journals.open(room) }
+  return runningOf(product.createStore({ ...options, host: modes[mode].hostOf(name) }), start)
 }
 
 async function startNode(start: Start): Promise<Running> {
@@ -92,7 +94,7 @@ async function startNode(start: Start): Promise<Running> {
   }
   const options = { ...await optionsOf('plain', start, hubRights), ...clocks, journal: await journals.open(room) }
   const node = product.createNode({ ...options, host, listen: 'sim://hub', transports: { sim } }).on('error', onError)
-  return { ...runningOf(node.store, start, true), accept: (connection) => accept(connection, null), close: () => node.close() }
+  return { ...runningOf(node.store, start), accept: (connection) => accept(connection, null), close: () => node.close() }
 }
 
 /** A page expects no host by name. It dials as it loads, which fails while it is offline. */
@@ -100,8 +102,8 @@ async function startPage(start: Start): Promise<Running> {
   const { name: host, room, journals, clocks } = start
   const options = { host, net: room, limits, ...clocks, journal: await journals.open(room) }
   const store = createPageStore({ ...options, kinds: [register, set], parts: { bounds, journals: journalsPart } })
-  const running = runningOf(store as Store, start, false)
-  running.createStream('hub').sink((_, cb) => cb(offline))
+  const running = runningOf(store as Store, start)
+  for (const peer of start.expect) running.createStream(peer, true).sink((_, cb) => cb(offline))
   return running
 }
 
@@ -114,20 +116,20 @@ function useOf(open: () => Promise<Store>): NonNullable<Running['use']> {
 }
 
 /** `servers` share one storage, and each edge has its own. */
-export function runningOfRooms(servers: readonly Rooms[], { name, room, onError }: Start): Running {
+export function runningOfRooms(servers: readonly Rooms[], { room, onError }: Start): Running {
   const [first, last] = [servers[0] as Rooms, servers.at(-1) as Rooms]
   for (const rooms of servers) rooms.on('error', onError).on('stalled', () => {})
   return {
     use: useOf(() => first.open(room)),
-    createStream: (id) =>
-      (id === 'ann' ? first : last).createStream({ ...name === 'hub' ? { allow: true } : { id, want: true }, onEnd() {} }),
+    createStream: (id, isDialling) =>
+      (id === 'ann' ? first : last).createStream({ ...isDialling ? { id, want: true } : { allow: true }, onEnd() {} }),
     accept: (connection) => last.accept(room, connection, { create: true }),
     close: () => Promise.all(servers.map((rooms) => rooms.close()))
   }
 }
 
 export function roomsOptionsOf(mode: Mode, start: Start) {
-  const more = start.name !== 'hub' ? { expect: ['hub'] } : mode === 'plain' ? hubRights : {}
+  const more = start.name !== 'hub' ? { expect: start.expect } : mode === 'plain' ? hubRights : {}
   return {
     host: start.name,
     ...start.clocks,
@@ -156,23 +158,20 @@ export function asPub({ createStream, close }: Running): Running {
   return { createStream, close }
 }
 
-const startMember = (start: Start): Promise<Running> =>
-  startStore('plain', start, { expect: ['hub', 'ann', 'bob'].filter((name) => name !== start.name) })
-
 export const sorts = {
-  stores: { mode: 'plain', startHub: startNode, startEdge: (start) => startStore('plain', start, { expect: ['hub'] }) },
-  mesh: { mode: 'plain', isMesh: true, startHub: startMember, startEdge: startMember },
+  stores: { mode: 'plain', startHub: startNode, startEdge: (start) => startStore('plain', start) },
   pages: { mode: 'plain', startHub: startNode, startEdge: startPage },
   rooms: { mode: 'plain', startHub: (start) => startRooms('plain', start), startEdge: (start) => startRooms('plain', start) },
-  signed: {
-    mode: 'signed',
-    startHub: (start) => startStore('signed', start, {}, true),
-    startEdge: (start) => startStore('signed', start, { expect: [modes.signed.hostOf('hub')] })
-  },
+  signed: { mode: 'signed', startHub: (start) => startStore('signed', start), startEdge: (start) => startStore('signed', start) },
   group: {
     mode: 'group',
-    startHub: async (start) => asPub(await startStore('group', start, {}, true)),
-    startEdge: (start) => startStore('group', start, { expect: ['hub'] })
+    startHub: async (start) => asPub(await startStore('group', start)),
+    startEdge: (start) => startStore('group', start)
   },
-  devices: { mode: 'group', startHub: async (start) => asPub(await startRooms('group', start)), startEdge: startDevice }
+  devices: {
+    mode: 'group',
+    isStar: true,
+    startHub: async (start) => asPub(await startRooms('group', start)),
+    startEdge: startDevice
+  }
 } satisfies Record<string, Sort>

@@ -1,13 +1,13 @@
 /**
- * Says what a name with a sliding expiry must show: the same as a key of Redis, whose writes are each
- * followed by `PEXPIREAT … GT`.
+ * Says what a name with a sliding expiry must show: the same as a key of one Redis that hears each write when it is
+ * made, followed by `PEXPIREAT … GT`. A write adds an *item*: an increment, an element, or a register's value.
  *
- * A write adds an *item*: an increment, an element, or a register's value. Only a write of a host that is
- * cut off can make the result differ from Redis, in the three ways that the guide lists:
+ * There is one excuse, which the guide states under "Expiry and partitions". A host may forget a write once the
+ * write has been expired there for 30 minutes, or its value has since started from empty three times. The write
+ * still counts if any other host that has received it remembers it.
  *
- * 1. The hosts that stay connected do not know of it. So they may show what Redis would show without it.
- * 2. It may bring back items that had expired less than 32 minutes before it was made or delivered.
- * 3. It may be lost if it has expired before it is delivered.
+ * A removal takes away what its host shows. `clear` and `store.delete` may also take what their host has received,
+ * but sees expired.
  */
 /// <reference lib="es2025.collection" />
 import { minute } from '../world/time.js'
@@ -15,85 +15,120 @@ import { minute } from '../world/time.js'
 export type Kind = 'counter' | 'set' | 'register'
 export type Items = ReadonlySet<number>
 
-/** How long hosts hold an expired value. */
-export const heldMs = 32 * minute
+const rememberedMs = 30 * minute
+const restartsMax = 3
 
-class RedisKey {
-  items = new Set<number>()
-  expire = -Infinity
-
-  read(now: number): Items {
-    return now < this.expire ? this.items : new Set()
-  }
-
-  /** Returns the items, to which the caller adds. */
-  write(now: number, expire: number): Set<number> {
-    if (now >= this.expire) this.items = new Set()
-    this.expire = Math.max(this.expire, expire)
-    return this.items
-  }
+type Write = {
+  at: number
+  expire: number | null
+  /** Null for a removal. */
+  item: number | null
+  /** The hosts that have received it, and must still remember it. */
+  holders: Set<string>
+  removedBy: Write[]
+  mayBeCleared: boolean
 }
 
-export class Oracle {
-  /** Hears each write when it is made. */
-  readonly #ideal = new RedisKey()
-  /** Hears each write when it can reach the connected hosts. */
-  readonly #connected = new RedisKey()
-  /** For each item, the latest expiry under which a host has shown it. */
-  readonly #shownUntil = new Map<number, number>()
-  readonly #revivable = new Set<number>()
+/** The writes between two starts from empty. */
+type Use = { expire: number | null; writes: Write[] }
 
-  /** Within `marginMs` of an expiry, the hosts' clocks may disagree. */
+export class Oracle {
+  readonly #writes: Write[] = []
+
+  /** Within `marginMs` of an instant, the hosts' clocks may disagree about it. */
   constructor(readonly kind: Kind, private readonly marginMs: number) {}
 
-  get expire(): number {
-    return this.#ideal.expire
+  /** The latest expiry that any host has set. */
+  get expire(): number | null {
+    return usesOf(this.#writes).at(-1)?.expire ?? null
   }
 
-  /** Whether the name has expired less than `ms` ago, or is about to. */
-  hasJustExpired(now: number, ms = 0): boolean {
-    return [this.#ideal, this.#connected].some(({ expire }) => now > expire - this.marginMs && now < expire + ms + this.marginMs)
+  /** Whether some host may see the name expire about now. */
+  isNearExpiry(now: number): boolean {
+    return this.#writes.some(({ expire }) => expire !== null && Math.abs(now - expire) < this.marginMs)
   }
 
-  write(item: number, now: number, expire: number): void {
-    for (const key of [this.#ideal, this.#connected]) this.#add(key.write(now, expire), item)
+  /** Whether the clocks tell which side of each expiry a write is on, and which write of a register is the last. */
+  canJudgeWrite(now: number): boolean {
+    const lastAt = this.kind === 'register' ? this.#writes.at(-1)?.at : undefined
+    return !this.isNearExpiry(now) && (lastAt === undefined || now - lastAt > 2 * this.marginMs)
   }
 
-  /** `shown` is what the writer reads afterwards. Call the result when the writer connects. */
-  writeOffline(item: number, now: number, expire: number, shown: Items): (deliveredAt: number) => void {
-    this.#add(this.#ideal.write(now, expire), item)
-    this.#allowRevival(now)
-    this.#noteShown(shown, expire)
-    return (deliveredAt) => {
-      this.#allowRevival(deliveredAt)
-      if (deliveredAt + this.marginMs >= expire) return
-      const items = this.#connected.write(deliveredAt, expire)
-      if (this.kind !== 'register') items.add(item)
+  add(host: string, now: number, item: number, expire: number | null): void {
+    this.#write(host, now, item, expire, new Set())
+  }
+
+  /** A removal repeats the expiry that its host knows. */
+  remove(host: string, now: number, items: Items): void {
+    if (items.size > 0) this.#write(host, now, null, usesOf(this.#heldBy(host)).at(-1)?.expire ?? this.expire, items)
+  }
+
+  clear(host: string, now: number, shown: Items): void {
+    for (const write of this.#heldBy(host)) write.mayBeCleared = true
+    this.remove(host, now, shown)
+  }
+
+  /** Lets connected hosts receive each other's writes. */
+  share(hosts: readonly string[]): void {
+    for (const write of this.#writes) {
+      if (hosts.some((host) => write.holders.has(host))) write.holders = write.holders.union(new Set(hosts))
     }
   }
 
-  remove(items: Iterable<number>): void {
-    for (const item of items) for (const key of [this.#ideal, this.#connected]) key.items.delete(item)
+  /** Whether a host lacks a write that one of the others holds. */
+  lacksAny(host: string, others: readonly string[]): boolean {
+    return this.#writes.some(({ holders }) => !holders.has(host) && others.some((other) => holders.has(other)))
   }
 
-  /** Compares what a host in sync shows. Returns the items that it lacks, and those that it must not have. */
-  judge(shown: Items, now: number): { lost: Items; revived: Items } {
-    const [ideal, connected] = [this.#ideal.read(now), this.#connected.read(now)]
-    this.#noteShown(shown, Math.max(this.#ideal.expire, this.#connected.expire))
-    const allowed = (this.kind === 'register' ? ideal.union(connected) : ideal).union(this.#revivable)
-    return { lost: ideal.intersection(connected).difference(shown), revived: shown.difference(allowed) }
+  /** Applies the excuse. Call it before a host writes or receives anything. */
+  forget(host: string, now: number): void {
+    const uses = usesOf(this.#heldBy(host))
+    const forgotten = uses.filter(({ expire }, i) => i < uses.length - restartsMax || now >= (expire ?? Infinity) + rememberedMs)
+    for (const { holders } of forgotten.flatMap(({ writes }) => writes)) holders.delete(host)
   }
 
-  #add(items: Set<number>, item: number): void {
-    if (this.kind === 'register') items.clear()
-    items.add(item)
+  /** Compares what a host shows. Returns the items that it lacks, the expired ones, and those that it knows to be removed. */
+  judge(host: string, now: number, shown: Items): { lost: Items; revived: Items; unremoved: Items } {
+    const [live, liveHere] = [liveIn(this.#writes, now), liveIn(this.#heldBy(host), now)]
+    const required = itemsOf(liveHere.filter(({ removedBy, mayBeCleared }) => removedBy.length === 0 && !mayBeCleared))
+    const removed = itemsOf(this.#writes.filter(({ removedBy }) => removedBy.some(({ holders }) => holders.has(host))))
+    return {
+      lost: required.intersection(itemsOf(live)).difference(shown),
+      revived: shown.difference(itemsOf([...live, ...liveHere])),
+      unremoved: shown.intersection(removed)
+    }
   }
 
-  #noteShown(items: Items, expire: number): void {
-    for (const item of items) this.#shownUntil.set(item, Math.max(expire, this.#shownUntil.get(item) ?? 0))
+  /** Each write of a register replaces all earlier ones, also those that its host has not received. */
+  #write(host: string, at: number, item: number | null, expire: number | null, removed: Items): void {
+    const write: Write = { at, expire, item, holders: new Set([host]), removedBy: [], mayBeCleared: false }
+    for (const earlier of this.#writes)
+      if (this.kind === 'register' || (earlier.item !== null && removed.has(earlier.item))) earlier.removedBy.push(write)
+    this.#writes.push(write)
   }
 
-  #allowRevival(now: number): void {
-    for (const [item, until] of this.#shownUntil) if (now < until + heldMs + this.marginMs) this.#revivable.add(item)
+  #heldBy(host: string): Write[] {
+    return this.#writes.filter(({ holders }) => holders.has(host))
   }
+}
+
+/** Plays writes on one key of Redis. */
+function usesOf(writes: readonly Write[]): Use[] {
+  const uses: Use[] = []
+  for (const write of writes) {
+    let use = uses.at(-1)
+    if (use === undefined || write.at >= (use.expire ?? Infinity)) uses.push(use = { expire: null, writes: [] })
+    use.writes.push(write)
+    if (write.expire !== null) use.expire = Math.max(use.expire ?? 0, write.expire)
+  }
+  return uses
+}
+
+function liveIn(writes: readonly Write[], now: number): Write[] {
+  const last = usesOf(writes).at(-1)
+  return last !== undefined && now < (last.expire ?? Infinity) ? last.writes : []
+}
+
+function itemsOf(writes: readonly Write[]): Items {
+  return new Set(writes.flatMap(({ item }) => item ?? []))
 }

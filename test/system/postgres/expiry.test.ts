@@ -15,6 +15,7 @@ const pollMs = 5_000
 function sortIn(pool: pg.Pool, schema: string): Sort {
   return {
     mode: 'plain',
+    isStar: true,
     arrivalMs: 2 * pollMs,
     startEdge: (start) => startRooms('plain', start),
     async startHub(start) {
