@@ -9,9 +9,9 @@ import { withoutUndefined } from '../common/plain-data.js'
 import { extendRow } from './edit-expiry.js'
 import { editsOf, type Plan } from './update-planner.js'
 import { fieldName, keyedId, movedField, placedField, randomId, stampOf } from './format.js'
-import { deleteName, stampsPerMs, together, type StampClock, type Until } from './port.js'
+import { deleteName, stampsPerMs, writeRegisters, type StampClock, type Until } from './port.js'
 import { endKey, FractionalPositions } from './fractional-positions.js'
-import { computedValues, dateAboveCopies, needsRewrite, type Values } from './replaced-text.js'
+import { computedValues, copiedStamp, needsRewrite, type Values } from './replaced-text.js'
 import type { InvalidRow, Row } from './row-reader.js'
 import { LiveRows, type Source } from './rows.js'
 import { checkFields, isPlainObject, storableRow, type StandardSchema } from './schema.js'
@@ -289,17 +289,15 @@ export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
     })
     const isRewritten = needsRewrite(list.port, stored.name, changes, computed)
     this.writeFields(stored, [...edits, ...outdated])
-    dateAboveCopies(store, stored.name, [...changes.keys()])
-    if (isRewritten) list.sweeper.eraseReplaced(store, stored.name, [...changes.keys()], computed)
+    if (isRewritten) list.sweeper.eraseReplaced(store, stored.name, computed)
     list.endWrite()
   }
 
-  /** Writes all registers or none. They expire with their row. */
+  /** Writes all registers or none. They expire with their row, and win against the edits whose copies are in it. */
   private writeFields({ name }: StoredRow, values: readonly [field: string, value: Json][]): void {
-    const { store } = this.source
+    const { store, list } = this.source
     const expire = store.register(name).expire ?? (store.expireDefault === null ? undefined : 'never')
-    together(store, () => {
-      for (const [field, value] of values) store.register(fieldName(name, field)).write(value, { expire })
-    })
+    const edits = values.map(([field, value]) => [fieldName(name, field), value] as const)
+    writeRegisters(store, edits, copiedStamp(list.port, name), { expire })
   }
 }

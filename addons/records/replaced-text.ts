@@ -16,7 +16,7 @@ import { isCount } from '../../lib/base/limits.js'
 import { parseJson } from '../../lib/base/parse-json.js'
 import { bytesOf } from '../../lib/base/utf8.js'
 import { copiedField, fieldName, isReserved } from './format.js'
-import { portOf, raiseRegister, rewriteRegister, stampsPerMs, type BasicStore, type Port } from './port.js'
+import { portOf, rewriteRegister, stampsPerMs, type BasicStore, type Port } from './port.js'
 import { isEqual, isPlainObject, ownField } from './schema.js'
 import { edited } from './update-planner.js'
 
@@ -40,11 +40,19 @@ export function needsRewrite(port: Port, name: string, changes: Values, computed
   )
 }
 
-/** Whether this host has written a row last, and the row holds text that one of some fields' edits has replaced. */
+/**
+ * Whether this host has written a row last, and the row holds text that one of some fields' edits has replaced.
+ * Until a peer has the row, a number that another host has replaced counts too: a server may refuse that outdated copy.
+ */
 export function holdsReplaced(port: Port, name: string, fields: readonly string[]): boolean {
   if (fields.length === 0 || port.writersOf(name).some((host) => host !== port.host)) return false
   const row = parseJson(port.textOf(name) ?? 'null')
-  return editsOf(port, name, fields).some(([field, value]) => loses(ownField(row, field), value, onlyText))
+  const mayBeRefused = (field: string): boolean =>
+    ownField(row, copiedField) !== undefined && !port.writersOf(fieldName(name, field)).includes(port.host) &&
+    port.deliveryOf(name) !== 'acknowledged'
+  return editsOf(port, name, fields).some(([field, value]) =>
+    loses(ownField(row, field), value, mayBeRefused(field) ? withoutFlags : onlyText)
+  )
 }
 
 /** Writes a row again, with the values of its edits and the `computed` ones. Throws like a register's `write`. */
@@ -70,16 +78,8 @@ export function eraseReplaced(store: BasicStore, name: string, computed: Values)
   rewriteRegister(store, name, edited(row, replaced.map(([field]) => [field, undefined])) as Json)
 }
 
-/** Makes the edits that this host has just written win against those whose copies are in the row. */
-export function dateAboveCopies(store: BasicStore, name: string, fields: readonly string[]): void {
-  const port = portOf(store)
-  const copied = copiedStamp(port, name)
-  const edits = fields.map((field) => fieldName(name, field))
-  for (const edit of edits) if (port.stampOf(edit) <= copied) raiseRegister(store, edit, copied)
-}
-
 /** The highest stamp of the edits whose copies are in a row. It is 0 if there is none, or if no edit may exceed it. */
-function copiedStamp(port: Port, name: string): number {
+export function copiedStamp(port: Port, name: string): number {
   const text = port.textOf(name)
   // Most rows were never rewritten, and need no parsing.
   const stamp = text?.includes(copiedField) === true && ownField(parseJson(text), copiedField)

@@ -8,7 +8,6 @@ import { BoundedMap } from '../../lib/base/bounded-map.js'
 import { GossipError, isGossipError, shown } from '../../lib/base/errors.js'
 import { warn } from '../../lib/base/warn.js'
 import { extendEdits, hasShortEdits } from './edit-expiry.js'
-import { fieldName } from './format.js'
 import { deleteName, type BasicStore, type Port } from './port.js'
 import { eraseReplaced, holdsReplaced, type Values } from './replaced-text.js'
 import type { StoredRow } from './stored-row.js'
@@ -27,14 +26,8 @@ export class RowSweeper {
   readonly #used = new BoundedMap<string, true>(usedMax)
   readonly #stores = new Set<BasicStore>()
   #isFailing = false
-  /** The row that an update has rewritten last, and the registers of that update's edits. */
-  #rewritten: { row: string; edits: readonly string[] } | null = null
 
-  constructor(private readonly port: Port) {
-    port.watchPeers((event) => {
-      if (event === 'refused') this.#explainRefusal()
-    })
-  }
+  constructor(private readonly port: Port) {}
 
   /** Writes through this store until it closes. */
   use(store: BasicStore): void {
@@ -75,8 +68,7 @@ export class RowSweeper {
   }
 
   /** Call it after an update. Its edits are written already, so this reports a refusal instead of throwing. */
-  eraseReplaced(store: BasicStore, row: string, fields: readonly string[], computed: Values): void {
-    this.#rewritten = { row, edits: fields.map((field) => fieldName(row, field)) }
+  eraseReplaced(store: BasicStore, row: string, computed: Values): void {
     this.#attempt(store, textStays, () => eraseReplaced(store, row, computed))
   }
 
@@ -86,18 +78,6 @@ export class RowSweeper {
     this.#attempt(store, `a row is deleted, but its list ${shown(prefix)} stays until you call deleteAll`, () => {
       for (const name of names) deleteName(store, 'register', name)
     })
-  }
-
-  /** The app has named only the field, so its author would not guess which write lacks a right. */
-  #explainRefusal(): void {
-    const { port } = this
-    const { row = '', edits = [] } = this.#rewritten ?? {}
-    if (port.deliveryOf(row) !== 'refused' || !edits.some((edit) => port.deliveryOf(edit) === 'acknowledged')) return
-    this.#rewritten = null
-    warn(
-      `a peer has accepted an edit, but refuses the row ${shown(row)}, which update has written again to erase the old value. ` +
-        'If this user may write only some fields, insert those fields empty, and set them with update (docs/addons/records.md).'
-    )
   }
 
   #needsSweep(row: StoredRow, only: readonly string[] | undefined): boolean {

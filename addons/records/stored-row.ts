@@ -87,7 +87,9 @@ export class StoredRow implements Sorting {
     if (!this.#isDeleted) return []
     const { port, name: row } = this
     const isDeleter = port.deletersOf(row).includes(port.host)
-    return [row, ...this.editNames(only)].filter((name) => port.writersOf(name).some((host) => isDeleter || host === port.host))
+    return [row, ...this.editNames(only)].filter((name) =>
+      isDeleter ? this.#holdsText(name) : port.writersOf(name).includes(port.host)
+    )
   }
 
   /** The fields that have edits, or those among some fields. */

@@ -41,16 +41,19 @@ export class ClientWrites {
   /** Returns the code with which a write is refused, or null. */
   refusalOf(write: WireWrite): string | null {
     if (!Array.isArray(write)) return write === 0 ? null : write
-    const { store: { replica: { limits, signing } }, permit } = this
+    const { store: { replica, replica: { limits, signing } }, permit } = this
     // A signed host signs these writes as its own.
     if (signing !== null && permit?.rights.write === undefined) return 'ERR_RIGHT'
     const asked = askedIn(write)
-    const { kind, name, amount = 0, value, element = '' } = asked
+    const { name, amount = 0, value, element = '' } = asked
     if (name === '' || !isText(name, limits.nameBytesMax)) return 'ERR_OPTION'
     if (Math.abs(amount) > limits.clientAmountMax) return 'ERR_RANGE'
     if (textOf(this.store, value) === undefined || !isText(element, limits.partBytesMax - 1)) return 'ERR_OPTION'
     const hasRights = this.isPassed || this.#rightsFor(asked).every((right) => grants(permit, right, asked))
-    return hasRights && permit?.allows('write', kind, name, asked) !== false ? null : 'ERR_RIGHT'
+    const isExtending = asked.expire !== undefined
+    return hasRights && permit?.allowsWrite(replica, { author: permit.host, ...asked }, isExtending) !== false
+      ? null
+      : 'ERR_RIGHT'
   }
 
   /**

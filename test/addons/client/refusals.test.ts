@@ -180,3 +180,15 @@ test('stays unsettled until the tab that took its write has an answer when a pag
   await world.run(6_000)
   t.deepEqual([isSettled, page.client.status.value.pending, server.counter('x')], [true, 0, 1])
 })
+
+test('judges each field that differs when a client writes the register of a row', async (t) => {
+  const { world, server, page } = await sceneOf({ authorize: () => ({ write: ({ name }) => !name.endsWith('.status') }) })
+  const name = `expense/${'1'.repeat(30)}`
+  server.node.store.register(name).write({ title: 'Taxi', status: 'pending' })
+  for (const row of [{ title: 'Bus', status: 'pending' }, { title: 'Bus', status: 'approved' }]) {
+    await world.run(1_000)
+    page.client.register(name).write(row)
+  }
+  await world.run(1_000)
+  t.deepEqual([server.node.store.register(name).value, page.told('refused').length], [{ title: 'Bus', status: 'pending' }, 1])
+})

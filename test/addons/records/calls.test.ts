@@ -30,7 +30,7 @@ test('stores rows under these names, which later versions must read', async (t) 
   t.equal(id, '040000000000008888888888888889')
   t.equal(keyed, `00000000000400${tail.toString(16)}`)
   t.deepEqual(Object.fromEntries(store.names().map(({ name }) => [name, store.register(name).value])), {
-    [`todo/${id}`]: { title: 'A', $edited: 2 ** 50 + 5 },
+    [`todo/${id}`]: { title: 'A', $edited: 2 ** 50 + 3 },
     [`todo/${id}.title`]: ['A'],
     [`todo/${id}.due`]: [],
     [`todo/${keyed}`]: { title: 'b', $at: '03ffffffffffff' },

@@ -25,7 +25,9 @@ import type { Incoming } from '../../replica/incoming.js'
 import type { Replica } from '../../replica/replica.js'
 import { needsDeleteRight } from './delete-right.js'
 import type { Handshake } from './handshake.js'
+import { allowsByField, UpdateJudge } from './row-rights.js'
 import type { Peer } from '../peer.js'
+import type { Refusals } from '../refusals.js'
 import { contentsOf, endsLasting, expiryOf, isEmpty, isIdle } from '../change-content.js'
 
 /** In a hello, this feature ends with the digest of the user as whom its receiver has logged in. */
@@ -224,9 +226,14 @@ export class Permit {
     return this.judgesContent ? this.allowsContent(replica, change) : this.canWrite(author, kind, text, {})
   }
 
+  /** Returns the judge for one message of registers; null if this peer's changes are judged by their names alone. */
+  judgeOf(replica: Replica, refusals: Refusals, changes: () => Incoming[]): UpdateJudge | null {
+    return this.judgesContent ? new UpdateJudge(replica, this, refusals, changes()) : null
+  }
+
   /** Returns what becomes of a change that the peer may not send; null if it may. */
   rejectChange(replica: Replica, change: Incoming): 'right' | 'duplicate' | null {
-    if (this.canSendChange(replica, change)) return null
+    if (change.isAllowed ?? this.canSendChange(replica, change)) return null
     if (!this.allows('read', unmarked(change.kind.kind), change.text) || !isNeedless(replica, change)) return 'right'
     // Only its own host may say that an author has used a seq.
     if (change.author.host === this.host && change.author.movedAt > 0) replica.note(change.author, change.seq)
@@ -255,6 +262,11 @@ export class Permit {
     return typeof canWrite === 'function' ? canWrite({ kind, name, author: this.host, ...write }) : canWrite
   }
 
+  /** Like `allows`, for a write with its content. `isExtending` says that it may move the expiry of its name. */
+  allowsWrite(replica: Replica, write: Write, isExtending: boolean): boolean {
+    return allowsByField(replica, write, isExtending, (one) => this.allows('write', one.kind, one.name, one))
+  }
+
   /** Whether the peer may send a packet or a question on a channel. */
   canSend(channel: string | null): boolean {
     if (isServerName(channel ?? '') && !this.checkServer()) return false
@@ -272,11 +284,21 @@ export class Permit {
     return (contents.length === 0 ? [{}] : contents).every((bare) => {
       const content = bare === deletion ? bare : { ...bare, ...expiry }
       // A store deletes a name by several changes, of which some look like an empty write.
-      const isAllowed = this.canWrite(author, kind, text, content) ||
+      const isAllowed = this.canWriteContent(replica, change, content, isNew) ||
         (bare !== deletion && isEmpty(bare) && this.rights.delete !== undefined && this.canWrite(author, kind, text, deletion))
       return isAllowed &&
         (!isNew || this.canExpire(replica, { kind: unmarked(kind), name: text, author: author.host, ...bare, ...expiry }))
     })
+  }
+
+  private canWriteContent(
+    replica: Replica,
+    { author, kind: { kind }, text }: Incoming,
+    content: Content,
+    isNew: boolean
+  ): boolean {
+    if (content.value === undefined) return this.canWrite(author, kind, text, content)
+    return this.allowsWrite(replica, { kind, name: text, author: author.host, ...content }, isNew)
   }
 
   private canExpire(replica: Replica, write: Write): boolean {

@@ -22,12 +22,12 @@ export function needsDeleteRight(replica: Replica, change: Incoming, permit: Per
   return !(marked instanceof CounterKind) || deletesCounts(replica, marked, change, permit)
 }
 
-/** A deletion clears and marks a row, and clears its edits. Once the row is gone, every editor sweeps its own edits. */
+/** A deletion clears and marks a row and its edits. Once the row is gone, every editor sweeps its own edits. */
 function deletesRow(replica: Replica, { kind: { kind }, text, body }: Incoming): boolean {
   const { names } = replica.log
   const row = Array.isArray(body) && body.length === 1 ? rowOf(text) : undefined
   if (row === undefined || (replica.kind('register') as RegisterKind).latest(names.find('register', row)) === null) return false
-  if (isMarkerKind(kind)) return text === row
+  if (isMarkerKind(kind)) return true
   // An `extend` writes a clear with the stamp 0. An edit's clear that loses changes nothing.
   const [stamp] = body as [number]
   return stamp > 0 && (text === row || stamp >= highestStamp(names.find(kind, text)?.cells() ?? []))

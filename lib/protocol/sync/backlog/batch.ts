@@ -5,9 +5,11 @@
  * *column*): seqs, names, bodies and so on, in order of seq.
  */
 import type { Kind } from '../../kinds/kind.js'
+import type { RegisterWrite } from '../../kinds/register.js'
 import type { Author } from '../../log/author.js'
 import type { Change } from '../../log/change.js'
 import type { Expire } from '../../log/expire-time.js'
+import { updateOf } from '../../log/row-names.js'
 import type { Seq } from '../../log/seq-set.js'
 import { hashesMax, type Seal, type Seals } from '../../signed/seals.js'
 import type { Changes, Message } from '../../wire/message.js'
@@ -35,6 +37,9 @@ const messageOverheadBytes = 60
 /** A frame may grow to this many times its goal to finish a seal, because a split seal is sent twice. */
 const sealFactor = 4
 
+/** A frame may grow to this many times `batchBytes` to finish an update. */
+const updateFactor = 2
+
 export class Batch {
   /** How many changes are in the batch. */
   size = 0
@@ -48,6 +53,8 @@ export class Batch {
   bytes = 0
   /** Whether the last change's seal may list further changes. */
   private isInSeal = false
+  /** Whether the frame has reached its size in the middle of an update, which a server judges as a whole. */
+  private isInUpdate = false
   readonly groups: Group[] = []
   /** The group of the change that was added last. */
   last: Group | null = null
@@ -73,7 +80,7 @@ export class Batch {
   get full(): boolean {
     const { batchBytes, batchMessages } = this.host.limits
     const goal = this.isInSeal ? sealFactor * this.goalBytes : this.goalBytes
-    return this.bytes >= batchBytes || this.bytes >= goal || this.groups.length >= batchMessages
+    return (this.bytes >= Math.min(batchBytes, goal) && !this.isInUpdate) || this.groups.length >= batchMessages
   }
 
   get isHalfFull(): boolean {
@@ -84,6 +91,7 @@ export class Batch {
   /** Makes the frame `full` at its present size. */
   end(): void {
     this.goalBytes = 0
+    this.isInUpdate = false
   }
 
   add(change: Change): void {
@@ -99,6 +107,9 @@ export class Batch {
     this.size += 1
     if (seal !== undefined) this.isInSeal = this.host.signing?.seals.placeOf(change) !== hashesMax - 1
     this.bytes += bytesOf(change, group.kind)
+    const { batchBytes } = this.host.limits
+    const isAtEnd = this.bytes >= batchBytes || this.bytes >= this.goalBytes
+    this.isInUpdate = isAtEnd && this.bytes < updateFactor * batchBytes && continuesUpdate(change)
   }
 
   private groupOf(author: Author, kind: string, seq: Seq, seal: Seal | undefined): Group {
@@ -140,6 +151,14 @@ export class Batch {
 /** The estimated size of a change in a frame. */
 export function bytesOf({ name, part, body }: Change, kind: Kind): number {
   return changeOverheadBytes + name.text.length + part.length + kind.bytes(body)
+}
+
+/** Whether the next change of a change's author is an edit of the same update. */
+function continuesUpdate(change: Change): boolean {
+  const keyOf = (one: Change | undefined): string | undefined =>
+    one?.name.kind === 'register' ? updateOf(one.name.text, (one.body as RegisterWrite).stamp) : undefined
+  const key = keyOf(change)
+  return key !== undefined && key === keyOf(change.author.liveAt(change.seq + 1))
 }
 
 /** Whether a change belongs into a group. A sealed group stays sorted, so it is one message. */
