@@ -15,8 +15,8 @@ if (process.argv[2] === 'host') {
 // npm only warns of a Node that `engines` in package.json does not allow. Deno reports an imitated version.
 const { node } = process.versions
 const [major = 0, minor = 0] = node.split('.').map(Number)
-if ((major < 26 || (major === 26 && minor < 4)) && !('Deno' in globalThis)) {
-  process.stderr.write(`pull-gossip: this is Node ${node}, but the program needs Node 26.4 or later. Install a newer Node.\n`)
+if ((major < 26 || (major === 26 && minor < 10)) && !('Deno' in globalThis)) {
+  process.stderr.write(`pull-gossip: this is Node ${node}, but the program needs Node 26.10 or later. Install a newer Node.\n`)
   process.exitCode = 1
 } else {
   cacheCode()

@@ -16,7 +16,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: ['26.4', '26']
+        node: ['26.10', '26']
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:

@@ -1,7 +1,7 @@
 /**
  * Parses JSON. The linter allows `JSON.parse` only here.
  *
- * Some versions of V8, such as that of Node 26.8, can misread an object key that has an escape, as
+ * Some versions of V8, such as that of Node 26.10, can misread an object key that has an escape, as
  * the key of an earlier object: https://github.com/nodejs/node/issues/63785.
  * Keys without an escape are always read correctly.
  */

@@ -105,10 +105,10 @@ test('neither prints an excess argument, which may be a secret, nor takes it for
 
 test('names the Node that it needs when Node is too old', (t) => {
   const runIn = (node: string) => runAfter(`Object.defineProperty(process.versions, 'node', { value: '${node}' })`, ['--version'])
-  for (const node of ['24.12.0', '26.3.1']) {
+  for (const node of ['24.12.0', '26.9.1']) {
     const { code, err } = runIn(node)
-    t.match(`${code} ${err}`, /^1 pull-gossip: this is Node [\d.]+, but the program needs Node 26\.4[^\n]*\n$/, node)
+    t.match(`${code} ${err}`, /^1 pull-gossip: this is Node [\d.]+, but the program needs Node 26\.10[^\n]*\n$/, node)
   }
-  for (const node of ['26.4.0', '26.10.0', '27.0.0']) t.equal(runIn(node).code, 0, node)
+  for (const node of ['26.10.0', '26.100.0', '27.0.0']) t.equal(runIn(node).code, 0, node)
   t.end()
 })

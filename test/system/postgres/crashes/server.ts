@@ -13,7 +13,7 @@ import type { ServerSettings } from './server-main.js'
 export function buildServer(...missing: string[]): string {
   const outfile = join(scratchFolder(), 'server.cjs')
   const entryPoints = [fileURLToPath(new URL('server-main.ts', import.meta.url))]
-  buildSync({ entryPoints, outfile, bundle: true, platform: 'node', target: 'node26.4', external: missing, logLevel: 'error' })
+  buildSync({ entryPoints, outfile, bundle: true, platform: 'node', target: 'node26.10', external: missing, logLevel: 'error' })
   return outfile
 }
 
