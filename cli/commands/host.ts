@@ -21,7 +21,7 @@ export function hostCommand(program: Command): void {
       'after',
       `
 Examples:
-  $ pull-gossip host --host alpha --listen tcp://0.0.0.0:4000 --key-file network.key --http 8080
+  $ pull-gossip host --host alpha --listen tcp://0.0.0.0:4000 --key-file network.key
   $ pull-gossip host --host beta --connect tcp://alpha.lan:4000 --key-file network.key --journal /var/lib/pull-gossip/beta
   $ pull-gossip host --net lunch --identity-file pub.secret --follow-file members.txt --listen tcp://0.0.0.0:4000
   $ pull-gossip host --tickets tickets.txt --journal rooms --listen ws://127.0.0.1:4000
@@ -105,10 +105,18 @@ function endpointFlags(): Option[] {
       'where to serve HTTP and the page, like 127.0.0.1:8080; a port alone means the loopback'
     ),
     flag('--http-write', 'let requests over HTTP write and delete'),
-    single(flag('--http-token <token>', 'a bearer token that requests over HTTP must send; prefer the environment variable')),
+    single(
+      flag(
+        '--http-token <token>',
+        'a bearer token for HTTP, which a host with a key needs to serve values; prefer the environment variable'
+      )
+    ),
     listFlag('--http-name <name>', 'a host name to accept over HTTP, in addition to localhost and IP addresses'),
     listFlag('--http-origin <origin>', 'another origin whose pages may join at /gossip, like http://localhost:5173'),
-    flag('--http-clients', 'with --key-file: let pages of pull-gossip/client read and write at /gossip without the key'),
+    flag(
+      '--http-clients',
+      'with --key-file and --http-token: let pages of pull-gossip/client read and write at /gossip without the key'
+    ),
     listFlag('--client-right <right>', 'a further right of every page of pull-gossip/client: sets, expire or delete'),
     flag('--socket <path>', 'the Unix socket that the other commands use').default(true, 'in a folder of this user'),
     flag('--no-socket', 'do not create a Unix socket')

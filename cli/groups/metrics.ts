@@ -17,7 +17,7 @@ export function metricsRoute(groups: PubGroups, inbound: InboundConnections, exp
   const scrape = scraperOf(groups.host, expiry, (add) => addMetrics(add, groups, inbound))
   return atPath('metrics', async ({ isOperator }) => {
     const { type, text } = await scrape()
-    return { type, text: isOperator() ? text : text.replace(wholeName, '$1') }
+    return { type, text: isOperator ? text : text.replace(wholeName, '$1') }
   })
 }
 

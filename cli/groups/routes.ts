@@ -47,7 +47,7 @@ export function routesOf(groups: PubGroups, inbound: InboundConnections, expiry:
 }
 
 function problemsOf({ fault, tickets }: PubGroups, { isOperator }: Request): Problems {
-  const told = (why: string): string => (isOperator() ? why : 'see the log of the pub.')
+  const told = (why: string): string => (isOperator ? why : 'see the log of the pub.')
   return {
     ...fault === null ? {} : { unwritable: told(fault.message) },
     ...tickets.fault === null ? {} : { oldTickets: told(tickets.fault) }
@@ -70,7 +70,7 @@ async function roomsOf(groups: PubGroups, request: Request): Promise<Answer> {
   const query = new Query(request.query, internalParameters.get('rooms') ?? [])
   const search = (query.text('search') ?? '').trim().toLowerCase()
   const limit = query.whole('limit', 100, rowsMax)
-  const hidesNames = !request.isOperator()
+  const hidesNames = !request.isOperator
   const survey = await groups.survey()
   const textOf = ({ name, label, owner }: RoomState): string =>
     hidesNames ? name.slice(0, shortNameChars) : `${label} ${name} ${owner}`

@@ -8,6 +8,7 @@ import { headerName, httpAddress, pageOrigin } from './http-address.js'
 import { switchOf } from '../common/environment.js'
 import { exits, Failure } from '../common/exit-codes.js'
 import { makeFolder, socketPaths } from '../common/socket-folders.js'
+import type { Readers } from '../http/access-guard.js'
 import { pathBytesMax } from './unix-socket.js'
 import { tokenOf } from '../common/token.js'
 
@@ -38,9 +39,8 @@ export type Endpoints = {
     token?: string | undefined
     names: readonly string[]
     origins?: readonly string[]
-    /** Whether other machines need the token to read or write values. */
-    isPrivate?: boolean
-    /** Whether other machines may open a session without the token, because the session checks them. */
+    readers?: Readers
+    /** Whether anybody may open a session without the token, because the session checks them. */
     checksPeers?: boolean
     /** Whether clients may connect although the network has a key. */
     clients?: boolean | undefined
@@ -50,7 +50,7 @@ export type Endpoints = {
 /**
  * Returns the endpoints that the flags ask for.
  *
- * @throws Failure if flags contradict each other, or if other machines could write without a token.
+ * @throws Failure if flags contradict each other, or if writes need a token that is missing.
  */
 export function endpointsOf(flags: EndpointFlags): Endpoints {
   const { socket, host, http, httpWrite = false, httpToken: token, httpName = [], httpOrigin = [], httpClients } = flags
@@ -74,6 +74,15 @@ export function endpointsOf(flags: EndpointFlags): Endpoints {
       exits.usage
     )
   }
+  const privacy = privacyOf(flags)
+  if (httpWrite && httpToken === undefined && privacy.readers === 'nobody' && !privacy.checksPeers) {
+    throw new Failure(
+      `${
+        httpClients === true ? '--http-clients' : '--http-write'
+      } needs --http-token at this host, which serves its values over HTTP only to requests with a token.`,
+      exits.usage
+    )
+  }
   return {
     socket: paths,
     http: {
@@ -83,21 +92,24 @@ export function endpointsOf(flags: EndpointFlags): Endpoints {
       token: httpToken,
       names: [...httpName, ...httpName.map(headerName)],
       origins: httpOrigin.map(pageOrigin),
-      ...privacyOf(flags),
+      ...privacy,
       clients: httpClients
     }
   }
 }
 
 /**
- * Anybody may read a signed pub whose peers need no key and no certificate. A pub of groups serves no values, and
- * hides its names itself. A client cannot prove a key.
+ * A host that has any guard, or a public name, serves its values only with a token, because nothing shows for sure
+ * that a request comes from this machine. But anybody may read a signed pub whose peers need no key and no
+ * certificate, and a pub of groups serves no values. A client cannot prove a key.
  */
-function privacyOf(flags: EndpointFlags): { isPrivate: boolean; checksPeers: boolean } {
-  const { allowAnyone, keyFile, identityFile, tickets, httpWrite, httpClients } = flags
+function privacyOf(flags: EndpointFlags): { readers: Readers; checksPeers: boolean } {
+  const { allowAnyone, keyFile, identityFile, tickets, httpWrite, httpClients, httpName = [] } = flags
   const isSignedPub = identityFile !== undefined && keyFile === undefined && !usesCertificates(flags)
+  const isOpen = tickets !== undefined || allowAnyone === true || (isSignedPub && httpWrite !== true)
+  const needsToken = (keyFile ?? identityFile) !== undefined || usesCertificates(flags) || httpName.length > 0
   return {
-    isPrivate: tickets === undefined && allowAnyone !== true && (!isSignedPub || httpWrite === true),
+    readers: isOpen ? 'everybody' : needsToken ? 'nobody' : 'local',
     checksPeers: isSignedPub || (keyFile !== undefined && httpClients !== true)
   }
 }

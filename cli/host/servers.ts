@@ -54,7 +54,8 @@ export class Servers {
     this.http = server
     this.url = `http://${isIP(http.address) === 6 ? `[${http.address}]` : http.address}:${port}`
     if (http.write) await served.takeSessions?.(server)
-    log?.announce('http', this.url, `its page is ${this.url}`)
+    const note = http.readers === 'nobody' && http.token === undefined ? ' (it serves no values without --http-token)' : ''
+    log?.announce('http', this.url, `its page is ${this.url}${note}`)
   }
 
   /**

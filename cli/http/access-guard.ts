@@ -5,9 +5,11 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
-import { isLoopback } from '../../lib/transport/ip.js'
 import { isProxied } from '../../lib/transport/x-forwarded-for.js'
 import { Refusal } from './answer.js'
+
+/** `local` is for a host that has no guard at all. It only notices the mistake of publishing such a host by a proxy. */
+export type Readers = 'everybody' | 'local' | 'nobody'
 
 export type GuardOptions = {
   /** Allowed names in the `Host` header. IP addresses and `localhost` are always allowed. */
@@ -15,8 +17,8 @@ export type GuardOptions = {
   /** Other origins whose pages may open sessions. */
   origins?: readonly string[] | undefined
   token?: string | undefined
-  /** Whether only the operator may use values. */
-  isPrivate?: boolean | undefined
+  /** Who may use values if there is no token. Default: everybody. */
+  readers?: Readers | undefined
   /** Whether a session proves a key or an identity, and so may come from anywhere. */
   checksPeers?: boolean | undefined
 }
@@ -28,13 +30,13 @@ export class AccessGuard {
   private readonly names: ReadonlySet<string>
   private readonly origins: ReadonlySet<string>
   private readonly token: Buffer | null
-  readonly #isPrivate: boolean
+  readonly #readers: Readers
 
-  constructor({ names = [], origins = [], token, isPrivate = false }: GuardOptions) {
+  constructor({ names = [], origins = [], token, readers = 'everybody' }: GuardOptions) {
     this.names = new Set(['localhost', ...names.map((name) => name.toLowerCase())])
     this.origins = new Set(origins)
     this.token = token === undefined ? null : digest(token)
-    this.#isPrivate = isPrivate
+    this.#readers = readers
   }
 
   /**
@@ -78,21 +80,12 @@ export class AccessGuard {
    * @throws Refusal
    */
   checkReader(request: IncomingMessage): void {
-    if (!this.#isPrivate || this.isOperator(request)) return
+    if (this.token !== null || this.#readers === 'everybody' || (this.#readers === 'local' && !isProxied(request))) return
     throw new Refusal(
       403,
-      'this host serves no values to a request that may come from another machine. Start it with --http-token, ' +
-        'and send that token. A host without a key can let everybody in with --allow-anyone.'
+      'this host serves its values only to requests with a token. Start it with --http-token, and send that token. ' +
+        'A host without a key can let everybody in with --allow-anyone.'
     )
-  }
-
-  /**
-   * Whether a request that has passed `check` is the operator's: it has the token, or comes from this
-   * machine with no sign of a proxy. Such signs are a public name, and the HTTP/1.0 of nginx.
-   */
-  isOperator(request: IncomingMessage): boolean {
-    if (this.token !== null) return true
-    return this.names.size === 1 && !isProxied(request) && isLoopback(request.socket.remoteAddress ?? '')
   }
 
   /** DNS rebinding needs a name, so every IP address is allowed. A name must be in the list. */

@@ -19,8 +19,8 @@ export type Request = {
   writer: boolean
   /** Whether the request may use names that begin with `_server/`. True on the Unix socket only. */
   isServer: boolean
-  /** Whether the sender may read the operator's notes. A public file and a probe must not ask. */
-  isOperator: () => boolean
+  /** Whether the sender may read the operator's notes: it has sent the token, or uses the Unix socket. */
+  isOperator: boolean
   /** Reads and parses the body. */
   body(): Promise<unknown>
   /** Aborts when the connection closes or the host stops. A waiting request must then not write. */

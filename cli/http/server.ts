@@ -190,7 +190,7 @@ export class HttpServer {
       query,
       writer: this.options.writer,
       isServer: this.guard === null,
-      isOperator: () => this.guard?.isOperator(raw) ?? true,
+      isOperator: this.guard === null || (this.options.guard?.token !== undefined && !isOpen && !isProbe(path)),
       raw,
       signal,
       body: () => unlessAborted(signal, readBody(raw))

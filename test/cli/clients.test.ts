@@ -14,7 +14,7 @@ import { memory, type GossipNode } from '../../addons/entries/node.js'
 import { env, run } from '../support/built.js'
 import { memberOf, nodeOf } from '../support/nodes.js'
 import { Program } from '../support/program.js'
-import { ask, read, served, until } from '../support/requests.js'
+import { ask, asOperator, operatorToken, read, served, until } from '../support/requests.js'
 
 function clientOf(t: Test, port: number, query = '', origin?: string): Client {
   class Socket extends WebSocket {
@@ -73,12 +73,16 @@ test('refuses clients when it has a key, unless --http-clients lets them in', as
   const file = join(scratchFolder(), 'network.key')
   writeFileSync(file, 'a key that nobody can guess')
   const flags = ['--http-write', '--key-file', file]
-  const [closed, open] = await Promise.all([served(t, 'closed', ...flags), served(t, 'open', ...flags, '--http-clients')])
+  const [closed, open] = await Promise.all([
+    served(t, 'closed', ...flags),
+    served(t, 'open', ...flags, '--http-clients', ...asOperator)
+  ])
+  const query = `?token=${operatorToken}`
   t.match(await outcomeOf(clientOf(t, closed.port)), /ERR_KEY/)
   await closed.host.says(/refused 127\.0\.0\.1: .*--http-clients/)
-  t.equal(await outcomeOf(clientOf(t, open.port)), 'in')
-  t.match(await outcomeOf(clientOf(t, open.port, '', 'https://other.example')), /have no access/, 'origins still count')
-  nodeOf(t, 'page', { connect: `ws://127.0.0.1:${open.port}/gossip` })
+  t.equal(await outcomeOf(clientOf(t, open.port, query)), 'in')
+  t.match(await outcomeOf(clientOf(t, open.port, query, 'https://other.example')), /have no access/, 'origins still count')
+  nodeOf(t, 'page', { connect: `ws://127.0.0.1:${open.port}/gossip${query}` })
   await until(async () => await metricOf(open.port, 'links_refused_total', 'bound="key"') > 0)
   t.equal(await metricOf(open.port, 'peers'), 0, 'a host still needs the key')
   const { code, err } = await run(['host', '--host', 'a', '--http', '0', '--http-clients'])

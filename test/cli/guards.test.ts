@@ -55,6 +55,8 @@ test('exits with 2 when a guard is missing, empty, misnamed or given twice', asy
     [[...listen, ...http, '--http-token', 's3cret'], {}, /could read and write/],
     [listen, { PULL_GOSSIP_ALLOW_ANYONE: '0' }, /could read and write/],
     [[...listen, '--allow-anyone=0'], {}, /unknown option/],
+    [[...keyed, '--http', '0', '--http-write', '--http-clients'], {}, /--http-clients needs --http-token/],
+    [['--http', '0', '--http-write', '--http-name', 'example.org'], {}, /--http-write needs --http-token/],
     [keyed, { PULL_GOSSIP_ALLOW_ANYONE: '1' }, /--allow-anyone means nothing with --key-file/],
     [http, { PULL_GOSSIP_HTTP_TOKEN: ' ' }, /--http-token is empty/],
     [[...http, ...keyed], { PULL_GOSSIP_TOKEN: 's3cret' }, /did you mean PULL_GOSSIP_HTTP_TOKEN/],
@@ -82,20 +84,24 @@ test('serves everybody when it has --allow-anyone', async (t) => {
   t.match((await ask(port, '/counters/calls', afar)).body, /"value":5/)
 })
 
-test('shows no name and no value to other machines when it has a key, but no token', async (t) => {
+test('shows no name and no value, even to its own machine, when it has a key, but no token', async (t) => {
   const port = await exposed(t, 'keyed', '--key-file', fileOf(key))
   await says(t, ['register', 'set', 'salary', '"ample"', '--host', 'keyed'])
   const paths = [...Object.keys(table), '/', '/mode', '/view', '/folders', '/follows', '/health/../names']
   for (const path of paths.map((one) => one.replace('{name}', 'salary'))) {
     for (const method of ['GET', 'POST']) {
-      const { status, body } = await ask(port, path, { ...afar, method })
+      const { status, body } = await ask(port, path, { method })
       const isOpen = /^\/(alive|ready|health|stats|metrics)$/.test(path) || (path === '/' && method === 'GET')
       t.deepEqual([status, /salary|ample/.test(body)], [isOpen ? 200 : 403, false], `${method} ${path}`)
     }
   }
+})
+
+test('notices a proxy by its signs when it has no guard at all', async (t) => {
+  const { port } = await served(t, 'open')
+  t.equal((await ask(port, '/names', afar)).status, 403)
   t.equal((await ask(port, '/names', { headers: { host: '192.0.2.1' } })).status, 403, 'a port was forwarded')
-  t.match(await raw(port, 'GET /names HTTP/1.0\r\nhost: 127.0.0.1\r\n\r\n'), /^HTTP\/1.1 403/, 'as nginx asks by default')
-  t.match((await ask(port, '/registers/salary')).body, /ample/, 'its own machine reads')
+  t.match(await raw(port, 'GET /names HTTP/1.0\r\nhost: 127.0.0.1\r\n\r\n'), /^HTTP\/1.1 403/, 'as an older nginx asks')
   t.match(await raw(port, 'GET /names?search=é HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n'), /^HTTP\/1.1 200/)
 })
 
@@ -103,7 +109,8 @@ test('shows values to other machines only when they have the token, also if a pr
   const keyed = ['--key-file', fileOf(key)]
   const [port, local] = await Promise.all([exposed(t, 'a', ...keyed, '--http-token', 'word'), served(t, 'b', ...keyed)])
   t.equal((await ask(port, '/names', { headers: { ...afar.headers, authorization: 'Bearer word' } })).status, 200)
-  t.equal((await ask(local.port, '/names', afar)).status, 403)
+  t.equal((await ask(local.port, '/names')).status, 403)
+  await local.host.says(/serves no values without --http-token/)
 })
 
 test('takes no WebSocket through a proxy when its only rights are those of --client-right', async (t) => {
@@ -148,7 +155,7 @@ test('fails its health while its key file is wrong, and disconnects a peer whose
   await alpha.says(/the new key is not used: .* 9 bytes/)
   const { code, out } = await run(['health', '--host', 'alpha'])
   t.match(`${code} ${out}`, /^1 .*the old key stays: .* 9 bytes/s)
-  const { status, body } = await ask(port, '/health', afar)
+  const { status, body } = await ask(port, '/health')
   t.deepEqual([status, body.includes('oldKey'), body.includes(path), await isApplied(port)], [503, true, false, false])
 
   writeFileSync(path, otherKey)

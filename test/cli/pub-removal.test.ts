@@ -10,7 +10,7 @@ import { createKeys, signed } from '../../addons/entries/signed.js'
 import { ann, net } from '../addons/signed/hosts.js'
 import { run } from '../support/built.js'
 import { freePort } from '../support/loopback.js'
-import { ask, events, post, served, until, type Answer } from '../support/requests.js'
+import { ask, asOperator, events, post, served, until, type Answer } from '../support/requests.js'
 import { closeAtEnd } from '../support/nodes.js'
 
 test('says what stays when a removal meets the writes of another identity', async (t) => {
@@ -19,7 +19,7 @@ test('says what stays when a removal meets the writes of another identity', asyn
   writeFileSync(secret, JSON.stringify(await createKeys()))
   writeFileSync(follows, ann.id)
   const files = ['--identity-file', secret, '--follow-file', follows]
-  const { port } = await served(t, 'pub', '--http-write', '--net', net, '--listen', connect, ...files)
+  const { port } = await served(t, 'pub', '--http-write', ...asOperator, '--net', net, '--listen', connect, ...files)
   const node = createNode({ signed: await signed({ keys: ann.keys, follow: [] }), net, connect })
   t.teardown(() => closeAtEnd(node))
   for (const name of ['ads/1', 'ads/2', `${ann.id}/name`]) node.store.register(name).write('hers')

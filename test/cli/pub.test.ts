@@ -16,7 +16,7 @@ import { SignedPub } from '../../cli/host/signed-pub.js'
 import { ann, bob, eve, net, type Person } from '../addons/signed/hosts.js'
 import { freePort } from '../support/loopback.js'
 import { env, listening, program, run, says } from '../support/built.js'
-import { ask as request, events, post, raw, served, until } from '../support/requests.js'
+import { ask as request, asOperator, events, post, served, until } from '../support/requests.js'
 import { closeAtEnd } from '../support/nodes.js'
 
 const savedAs: ((text: string) => string | Buffer)[] = [
@@ -222,7 +222,7 @@ test('answers every read, also after a stranger has sent it a packet', async (t)
 test('applies a write with once when another identity has written its note', async (t) => {
   const [file, uri] = [filesIn(), `tcp://127.0.0.1:${await freePort()}`]
   const files = ['--identity-file', file('secret', JSON.stringify(await createKeys())), '--follow-file', file('follows', eve.id)]
-  const { port } = await served(t, 'pub', '--http-write', '--net', net, '--listen', uri, ...files)
+  const { port } = await served(t, 'pub', '--http-write', ...asOperator, '--net', net, '--listen', uri, ...files)
   const { store } = await nodeOf(t, eve, [], uri)
   store.register('same').write({ counter: 'n', increment: 1 })
   store.register('other').write('taken')
@@ -238,7 +238,7 @@ test('applies a write with once when another identity has written its note', asy
 test('counts each line and batch once when another identity writes their positions', async (t) => {
   const [file, uri, keys] = [filesIn(), `tcp://127.0.0.1:${await freePort()}`, await createKeys()]
   const files = ['--identity-file', file('secret', JSON.stringify(keys)), '--follow-file', file('follows', eve.id)]
-  const { port } = await served(t, 'pub', '--http-write', '--net', net, '--listen', uri, ...files)
+  const { port } = await served(t, 'pub', '--http-write', ...asOperator, '--net', net, '--listen', uri, ...files)
   const { store } = await nodeOf(t, eve, [keys.id], uri)
   const log = file('app.log', 'a\nb\n')
   const count = async (): Promise<string> => (await run(['count', log, '--host', 'pub'])).out
@@ -270,7 +270,7 @@ test('does not advise following an identity that the follow file blocks', async 
   t.equal((await host.says(/is connected but (\w+)/))[1], 'blocked')
 })
 
-test('shows the comments of the follow file only with the token, or on its own machine', async (t) => {
+test('shows the comments of the follow file only with the token', async (t) => {
   const file = filesIn()
   const [secret, follows] = [file('secret', JSON.stringify(await createKeys())), file('follows', `${ann.id} # owes me money`)]
   const start = async (name: string, ...flags: string[]): Promise<number> =>
@@ -281,9 +281,7 @@ test('shows the comments of the follow file only with the token, or on its own m
     start('guarded', '--http-name', 'pub.example', '--http-token', 'sesame-sesame-sesame')
   ])
   const cases: [port: number, headers: Record<string, string>, isShown: boolean][] = [
-    [local, {}, true],
-    [local, { 'x-forwarded-for': '192.0.2.1' }, false],
-    [local, { host: '192.0.2.2' }, false],
+    [local, {}, false],
     [named, {}, false],
     [guarded, { host: 'pub.example', authorization: 'Bearer sesame-sesame-sesame' }, true]
   ]
@@ -292,7 +290,6 @@ test('shows the comments of the follow file only with the token, or on its own m
     const { found, hidesNames } = JSON.parse(await bodyOf('/follows?search=owes+me')) as FollowsAnswer
     t.deepEqual([(await bodyOf('/follows/names')).includes('money'), found === 1, !hidesNames], [isShown, isShown, isShown])
   }
-  t.match(await raw(local, `GET /follows/names HTTP/1.0\r\nHost: 127.0.0.1:${local}\r\n\r\n`), /"names":\{\}/, 'as nginx asks')
 })
 
 test('names the missing flag of a signed host', async (t) => {

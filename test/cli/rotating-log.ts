@@ -403,7 +403,7 @@ export class History {
             query: new URLSearchParams(),
             writer: true,
             isServer: true,
-            isOperator: () => true,
+            isOperator: true,
             body: async () => JSON.parse(JSON.stringify(body)) as unknown,
             raw: {} as IncomingMessage,
             signal: new AbortController().signal

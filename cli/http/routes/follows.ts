@@ -48,7 +48,7 @@ export function followsRoute(watch: HostStateWatch): Route {
     const page = rest.join('/')
     if (pub === null || first !== 'follows' || (page !== '' && page !== 'names')) return null
     checkReading(method)
-    const names = isOperator() ? pub.file.names : new Map<Identity, string>()
+    const names = isOperator ? pub.file.names : new Map<Identity, string>()
     if (page === 'names') return { json: { names: Object.fromEntries(names) } satisfies NamesOfFollows }
     return { json: followsOf(watch, pub, names, new Query(query, internalParameters.get('follows') ?? [])) }
   }

@@ -74,7 +74,7 @@ export function factRoutes(watch: HostStateWatch): Route[] {
  */
 function health({ node, since, journalless, keyFault, pub }: HostStateWatch, { isOperator }: Request): Answer {
   const followFault = pub?.fault ?? null
-  const told = (why: string): string => (isOperator() ? why : 'see the log of the host.')
+  const told = (why: string): string => (isOperator ? why : 'see the log of the host.')
   const closed = isClosed(node)
   const coherent = node.store.coherent && !closed
   const unwritable = journalFault(node)

@@ -436,13 +436,10 @@ const withToken = { ...proxied, authorization: 'Bearer word' }
 const httpRows: [title: string, flags: Partial<EndpointFlags>, headers: Record<string, string>, statuses: number[], boolean][] = [
   ['its own machine', { httpWrite: true }, {}, [200, 403, 200, 200, 200, 200], true],
   ['a proxy', { httpWrite: true }, proxied, [403, 403, 403, 403, 403, 403], false],
-  [
-    'a proxy, at a keyed host',
-    { httpWrite: true, keyFile: 'key', httpClients: true },
-    proxied,
-    [403, 403, 403, 403, 403, 403],
-    false
-  ],
+  ['its own machine, at a keyed host', { httpWrite: true, keyFile: 'key' }, {}, [403, 403, 403, 403, 403, 403], true],
+  ['its own machine, at a signed pub', { httpWrite: true, identityFile: 'key' }, {}, [403, 403, 403, 403, 403, 403], true],
+  ['its own machine, at a host with TLS', { connect: ['tls://hub:1'] }, {}, [403, 403, 403, 403, 403, 403], false],
+  ['its own machine, at a host with a name', { httpName: ['example.org'] }, {}, [403, 403, 403, 403, 403, 403], false],
   ['a proxy, with allowAnyone', { httpWrite: true, allowAnyone: true }, proxied, [200, 403, 200, 200, 200, 200], true],
   ['a proxy, without the token', { httpWrite: true, httpToken: 'word' }, proxied, [401, 401, 401, 401, 401, 401], false],
   ['a proxy, with the token', { httpWrite: true, httpToken: 'word' }, withToken, [200, 403, 200, 200, 200, 200], true],

@@ -10,10 +10,8 @@ import { ws as webSocket } from '../../../lib/transport/ws.js'
 import type { RoomsAnswer } from '../../../cli/groups/response-types.js'
 import { hosted, run, says } from '../../support/built.js'
 import { Authority, skip } from '../../support/certificates.js'
-import { ask, read, until } from '../../support/requests.js'
+import { ask, asOperator, read, until } from '../../support/requests.js'
 import { filesOf, memberOf, newGroup, pubOf } from './pubs.js'
-
-const proxied = { headers: { 'x-forwarded-for': '192.0.2.1' } }
 
 function textsIn(folder: string): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
@@ -28,7 +26,7 @@ async function sample(port: number, name: string): Promise<number> {
 test('carries groups over TCP and WebSocket through a kill, and shows nothing of them', async (t) => {
   const [family, club] = await Promise.all([newGroup(), newGroup()])
   const files = filesOf(`${family.group.ticket} # <b>Family</b>\n${club.group.ticket}\n`)
-  const first = await pubOf(t, files)
+  const first = await pubOf(t, files, ...asOperator)
   let { tcp } = first
   const ann = await memberOf(t, 'ann', family.group, () => tcp)
   const cy = await memberOf(t, 'cy', club.group, first.ws)
@@ -56,8 +54,8 @@ test('carries groups over TCP and WebSocket through a kill, and shows nothing of
   const paths = ['/', '/page.js', '/rooms', '/metrics', '/stats', '/health', '/alive', '/ready']
   const answers = await Promise.all(paths.map((path) => ask(port, path)))
   t.deepEqual(answers.map(({ status }) => status), paths.map(() => 200))
-  const strangers = (await Promise.all(paths.map((path) => ask(port, path, proxied)))).map(({ body }) => body).join()
-  t.deepEqual([family.group.room, '<b>Family'].filter((text) => strangers.includes(text)), [], 'only the operator gets names')
+  const strangers = answers.map(({ body }) => body).join()
+  t.deepEqual([family.group.room, '<b>Family'].filter((text) => strangers.includes(text)), [], 'names need the token')
   t.match(await says(t, ['health', '--host', 'pub']), /pub is coherent/)
   t.match(await says(t, ['stats', '--host', 'pub']), /^tickets +2$/m)
   for (const command of [['names'], ['counter', 'incr', 'x'], ['peers'], ['watch']]) {
@@ -77,7 +75,7 @@ test('carries groups over TCP and WebSocket through a kill, and shows nothing of
 test('opens and closes rooms for connected members when the file changes', async (t) => {
   const { group, secret } = await newGroup()
   const files = filesOf('')
-  const { pub, tcp, port } = await pubOf(t, files)
+  const { pub, tcp, port } = await pubOf(t, files, ...asOperator)
   const ann = await memberOf(t, 'ann', group, tcp)
   const isRefused = (): boolean => ann.rooms.pending()[0]?.reason === 'forbidden'
   ann.store.counter('n').increment()
@@ -112,7 +110,7 @@ test('opens and closes rooms for connected members when the file changes', async
 test('refuses the writes of a full room only, and takes them after the bound is raised', async (t) => {
   const [{ group: big }, { group: small }] = await Promise.all([newGroup(), newGroup()])
   const files = filesOf(`${big.ticket} # Big\n${small.ticket}`)
-  const first = await pubOf(t, files, '--limit', 'bytesMax=100000')
+  const first = await pubOf(t, files, ...asOperator, '--limit', 'bytesMax=100000')
   let { tcp } = first
   const [ann, bob] = await Promise.all([memberOf(t, 'ann', big, () => tcp), memberOf(t, 'bob', small, tcp)])
   const refused = new Promise((resolve) => ann.store.on('refused', ({ by }) => resolve(by)))
@@ -175,7 +173,7 @@ test('tells a plain host that dials it why there is no link', async (t) => {
 
 test('keeps its metrics and its page small with 10,000 tickets', async (t) => {
   const lines = Array.from({ length: 10_000 }, (_, i) => `ticket1-${String(i).padStart(42, 'x')}A # group ${i}`)
-  const { port } = await pubOf(t, filesOf(lines.join('\n')))
+  const { port } = await pubOf(t, filesOf(lines.join('\n')), ...asOperator)
   t.equal(await sample(port, 'tickets{'), 10_000)
   t.equal((await ask(port, '/metrics')).body.match(/^pull_gossip_room_disk_bytes/gm)?.length, 100)
   t.equal((await read<RoomsAnswer>(port, '/rooms')).rows.length, 100)

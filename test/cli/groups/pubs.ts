@@ -9,6 +9,7 @@ import { createSecret, openGroup, type Group } from '../../../addons/entries/pri
 import { scratchFolder } from '../../support/scratch.js'
 import { createRooms, type ConnectOptions, type RoomsAddress } from '../../../addons/entries/rooms.js'
 import { hosted } from '../../support/built.js'
+import { portOf } from '../../support/requests.js'
 
 export async function newGroup(): Promise<{ secret: string; group: Group }> {
   const secret = await createSecret()
@@ -27,7 +28,7 @@ export async function pubOf(t: Test, { file, journal }: ReturnType<typeof filesO
   const pub = await hosted(t, 'pub', '--tickets', file, '--journal', journal, ...listen, ...flags)
   await pub.says(/it serves /)
   const [tcp = '', ws = '', url = ''] = [/tcp:\S+/, /ws:\S+/, /http:\S+/].map((pattern) => pattern.exec(pub.out)?.[0])
-  return { pub, tcp, ws, port: Number(new URL(url).port) }
+  return { pub, tcp, ws, port: portOf(t, url, flags) }
 }
 
 /** Starts a member that has the group's room open, and keeps dialling. */

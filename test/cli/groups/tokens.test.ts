@@ -8,12 +8,12 @@ import type { RoomsAnswer } from '../../../cli/groups/response-types.js'
 import { newKey, outcomeOf } from '../../addons/admission/town.js'
 import { run, says } from '../../support/built.js'
 import { eventually } from '../../support/deadline.js'
-import { ask, read } from '../../support/requests.js'
+import { ask, asOperator, read } from '../../support/requests.js'
 import { filesOf, memberOf, newGroup, pubOf, requestsTo } from './pubs.js'
 
 test('admits groups for a token within its quota, until it is withdrawn, and never shows it', async (t) => {
   const [{ group }, other, files] = [await newGroup(), await newKey(), filesOf('')]
-  const { pub, tcp, ws, port } = await pubOf(t, files)
+  const { pub, tcp, ws, port } = await pubOf(t, files, ...asOperator)
   const command = (...words: string[]) => says(t, [...words, '--journal', files.journal])
   const token = await command('token', 'issue', ' Zoe\u0308 ', '--rooms-max', '1')
   const [bob, zoe] = [await memberOf(t, 'bob', group, tcp), await requestsTo(t, ws, token)]
@@ -27,7 +27,6 @@ test('admits groups for a token within its quota, until it is withdrawn, and nev
   t.match(await command('token', 'list'), /^Zoë +valid +2 of 3 +2 of 100/m)
   const { owners, rows } = await read<RoomsAnswer>(port, '/rooms?search=zo%C3%AB')
   t.deepEqual(owners.map(({ name, rooms, diskBytes }) => [name, rooms, diskBytes > 100]), [['Zoë', 2, true]])
-  t.doesNotMatch((await ask(port, '/rooms', { headers: { 'x-forwarded-for': '192.0.2.1' } })).body, /Zoë/)
   const { body: metrics } = await ask(port, '/metrics')
   t.match(metrics, /requests_refused_total\{reason="rooms".* 1$/m)
 
@@ -40,6 +39,9 @@ test('admits groups for a token within its quota, until it is withdrawn, and nev
   const shown = [pub.out, pub.err, metrics, JSON.stringify([owners, rows])].join()
   t.notOk(shown.includes(group.ticket.slice(8)))
   t.notOk((shown + readFileSync(join(files.journal, 'admissions.log'), 'utf8')).includes(token.slice(7)))
+  pub.signal('SIGTERM')
+  await pub.end
+  t.doesNotMatch((await ask((await pubOf(t, files)).port, '/rooms')).body, /Zoë/, 'owners need the HTTP token')
 })
 
 test('keeps each answered move, and one current room, when the pub is killed among moves', async (t) => {

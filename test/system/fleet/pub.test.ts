@@ -19,7 +19,7 @@ import { env, hosted, program, run, says } from '../../support/built.js'
 import { Authority, skip as noOpenssl } from '../../support/certificates.js'
 import { eventually } from '../../support/deadline.js'
 import { Program } from '../../support/program.js'
-import { ask, read } from '../../support/requests.js'
+import { ask, asOperator, portOf, read } from '../../support/requests.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { dumpsOf, restoreFolder } from '../dumps/dumps.js'
 import type { PubFolder } from '../dumps/servers.js'
@@ -58,11 +58,11 @@ async function serverAt(t: Test, journal: string, tickets = '') {
     PULL_GOSSIP_LISTEN: 'ws://127.0.0.1:0'
   }
   Object.assign(env, variables)
-  const started = hosted(t, `server${++servers}`, '--http', '0')
+  const started = hosted(t, `server${++servers}`, '--http', '0', ...asOperator)
   for (const name of Object.keys(variables)) delete env[name]
   const pub = await started
   await pub.says(/it serves /)
-  return { pub, ws: /ws:\S+/.exec(pub.out)?.[0] ?? '', port: Number(/http:\S+:(\d+)/.exec(pub.out)?.[1]) }
+  return { pub, ws: /ws:\S+/.exec(pub.out)?.[0] ?? '', port: portOf(t, /http:\S+/.exec(pub.out)?.[0] ?? '', asOperator) }
 }
 
 testStorage('PostgreSQL', async (t) => {

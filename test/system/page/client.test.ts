@@ -15,7 +15,7 @@ import { deadlineMs } from '../../support/deadline.js'
 import { until } from '../../support/processes.js'
 import { Program } from '../../support/program.js'
 import { forEachRelease, openToday } from '../../support/released.js'
-import { read, served } from '../../support/requests.js'
+import { asOperator, read, served } from '../../support/requests.js'
 import { bundled, Front } from './front.js'
 import { scratchFolder } from '../../support/scratch.js'
 
@@ -408,7 +408,7 @@ test('counts each vote once when the browser and the server start again a day la
 
 test('counts each vote once when a load balancer sends each connection to another host', { skip }, async (t) => {
   writeFileSync(join(folder, 'key'), 'the key of this fleet, which no page has', { mode: 0o600 })
-  const flags = ['--key-file', join(folder, 'key'), '--http-clients']
+  const flags = ['--key-file', join(folder, 'key'), '--http-clients', ...asOperator]
   const [context, alpha] = await Promise.all([profileOf(t), hostOf(t, 'alpha', ...flags, '--listen', 'tcp://127.0.0.1:0')])
   const [, uri = ''] = await alpha.host.says(/ listens at (tcp:\S+)/)
   const beta = await hostOf(t, 'beta', ...flags, '--connect', uri)

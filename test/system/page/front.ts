@@ -10,6 +10,7 @@ import { build } from 'esbuild'
 import type { Test } from 'tape'
 import { host } from '../../support/chromium.js'
 import type { Project } from '../../support/released.js'
+import { tokenHeaderFor } from '../../support/requests.js'
 
 /** Bundles a script with the package that is installed in a project. Rejects on a warning. */
 export async function bundled(contents: string, { folder }: Project, alias: Record<string, string> = {}): Promise<string> {
@@ -68,7 +69,7 @@ export class Front {
     if (port === undefined) return void near.destroy()
     this.dials += 1
     const far = connect(port, host).setNoDelay()
-    const lines = Object.entries(headers).map(([name, value]) => `${name}: ${String(value)}\r\n`)
+    const lines = Object.entries({ ...headers, ...tokenHeaderFor(port) }).map(([name, value]) => `${name}: ${String(value)}\r\n`)
     far.write(`GET ${url} HTTP/1.1\r\n${lines.join('')}\r\n`)
     this.pass(near, far, () => this.drops === 'all')
     this.pass(far, near, () => this.drops !== 'nothing')

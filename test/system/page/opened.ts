@@ -8,6 +8,7 @@ import type { Locator, Page } from 'playwright-core'
 import type { Test } from 'tape'
 import { profileOf } from '../../support/browser.js'
 import { countWrites } from '../../support/chromium.js'
+import { tokenHeaderFor } from '../../support/requests.js'
 import { restorePage, type Stored } from '../dumps/page-storage.js'
 
 const pictures = fileURLToPath(new URL('../../../.ci/pictures/', import.meta.url))
@@ -34,6 +35,7 @@ export function expectOutage(...pages: Page[]): void {
 /** Opens a page, on a device that has `stored`. Any error in it fails the test, including a violation of its security policy. */
 export async function opened(t: Test, url: string, stored?: Stored): Promise<Page> {
   const context = await profileOf(t, { viewport: { width: 1240, height: 1000 }, reducedMotion: 'no-preference' })
+  await context.setExtraHTTPHeaders(tokenHeaderFor(new URL(url).port))
   const page = await context.newPage()
   page.on('pageerror', (error) => t.fail(`the page threw ${error.stack ?? error.message}`))
   page.on('console', (message) => {

@@ -11,7 +11,7 @@ import { createKeys, signed } from '../../../addons/entries/signed.js'
 import { ann, bob, eve, net, type Person } from '../../addons/signed/hosts.js'
 import { skip } from '../../support/chromium.js'
 import { freePort } from '../../support/loopback.js'
-import { served } from '../../support/requests.js'
+import { asOperator, served } from '../../support/requests.js'
 import { opened, picture } from './opened.js'
 
 const short = ({ id }: Person): string => `${id.slice(0, 9)}…`
@@ -24,7 +24,7 @@ async function pubOf(t: Test, lines: readonly string[]): Promise<Pub> {
   writeFileSync(secret, JSON.stringify(await createKeys()))
   writeFileSync(follows, `${lines.join('\n')}\n`)
   const files = ['--identity-file', secret, '--follow-file', follows]
-  const { url } = await served(t, 'pub', '--net', net, '--listen', connect, '--http-write', ...files)
+  const { url } = await served(t, 'pub', '--net', net, '--listen', connect, '--http-write', ...asOperator, ...files)
   const nodeOf = async ({ keys }: Person): Promise<GossipNode> => {
     const node = createNode({ signed: await signed({ keys, follow: [], device: 'phone' }), net, connect })
     t.teardown(() => node.close())
