@@ -66,7 +66,7 @@ export function createBus<E extends EventMap<E> = AnyEvents>(options: NodeBusOpt
   // The bus option `maxPeers` (here `peersMax`) is one limit for links in both directions. So each
   // direction may use all of it. The node still reserves space for the peers that it dials.
   const { peersMax } = { ...defaults, ...limits }
-  // Like `verbose`, a bus listens on all interfaces by default, and needs no guard for that.
+  // Like pull-net's server, a bus needs no guard to listen at an address that it is given.
   const node = new GossipNode(
     {
       ...core,
@@ -142,15 +142,15 @@ export class NodeBus<E extends EventMap<E> = AnyEvents> extends Bus<E> {
   }
 
   /**
-   * Listens at a port (0 for any free one), by default on all interfaces, and then calls `cb`. If
-   * that fails, `stream` emits `error`.
+   * Listens at a port (0 for any free one), and then calls `cb`. If that fails, `stream` emits `error`.
+   * Without `host`, only this machine can connect. Pass `'0.0.0.0'` to accept others too.
    *
    * @throws GossipError `ERR_OPTION` for an invalid address, `ERR_CLOSED`.
    */
   listen(port: number, cb?: (uri: string) => void): this
   listen(port: number, host: string, cb?: (uri: string) => void): this
-  listen(port: number, second: string | ((uri: string) => void) = '0.0.0.0', third?: (uri: string) => void): this {
-    const [host, cb] = typeof second === 'function' ? ['0.0.0.0', second] : [second, third]
+  listen(port: number, second: string | ((uri: string) => void) = 'localhost', third?: (uri: string) => void): this {
+    const [host, cb] = typeof second === 'function' ? ['localhost', second] : [second, third]
     this.node.listen(this.address(port, host), (uri) => this.stream.call(() => cb?.(uri)))
     return this
   }

@@ -112,7 +112,7 @@ export function isLoopback(host: string): boolean {
   return isLocalhost(host) || host === '::1' || (isIP(host) !== 0 && /^(::ffff:)?127\./.test(host))
 }
 
-function isLocalhost(host: string): boolean {
+export function isLocalhost(host: string): boolean {
   return host.toLowerCase() === 'localhost'
 }
 
@@ -160,7 +160,7 @@ export function opened(socket: Socket, event: 'connect' | 'secureConnect', signa
 }
 
 /** Error codes for an address that this machine lacks, for example without IPv6. */
-const absentCodes = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'])
+export const absentCodes: ReadonlySet<unknown> = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'])
 
 /** Maximum attempts to find a port that is free on both loopback addresses. */
 const portTriesMax = 10

@@ -81,7 +81,16 @@ test('listens only at a local TCP address when its key is undefined, whatever ot
   t.equal(refusalAt('tcp://127.0.0.1:0', options), '')
   for (const uri of ['tcp://0.0.0.0', 'ws://127.0.0.1:0']) t.match(refusalAt(uri, options), /ERR_OPTION: key is undefined/, uri)
   const bus = createBus({ key: undefined, transport: unbound(tcp()) })
-  t.throws(() => bus.listen(4000), /ERR_OPTION: key is undefined/)
+  t.throws(() => bus.listen(4000, '0.0.0.0'), /ERR_OPTION: key is undefined/)
+  await bus.end()
+})
+
+test('listens only on the loopback when a bus gets no address', async (t) => {
+  const asked: string[] = []
+  const transport = { ...tcp(), listen: async (uri: string) => (asked.push(uri), { uri, close() {} }) }
+  const bus = createBus({ transport })
+  await new Promise((resolve) => bus.listen(4000).listen(4001, resolve))
+  t.deepEqual(asked, ['tcp://localhost:4000', 'tcp://localhost:4001'])
   await bus.end()
 })
 

@@ -11,6 +11,7 @@ import type { GossipError } from '../../../lib/base/errors.js'
 import { connect, createServer, type Connection, type Server } from '../../../addons/entries/tcp.js'
 import { until } from '../../support/deadline.js'
 import { ask, deferred, freePort, Manual, readAll, soon } from '../../support/loopback.js'
+import { hasIPv6 } from '../../support/nodes.js'
 import { codeOf, thrown } from '../../support/thrown.js'
 import { slow } from '../../support/slow.js'
 import { warningsIn } from '../../support/warnings.js'
@@ -84,6 +85,35 @@ test('delays reads and writes until connected, and pulls nothing before', async 
   t.equal((await read).text, 'x')
   upstream.open(true)
   t.equal((await ask(stream.source)).end, true)
+})
+
+for (const given of [undefined, '', 'localhost']) {
+  test(`listens at both loopback addresses and no other when its host is ${JSON.stringify(given)}`, async (t) => {
+    const server = createServer(echo).listen(0, given)
+    const { address, port = 0 } = server.address() ?? {}
+    const dial = (at: string): Promise<unknown> => new Promise((resolve) => {
+      const stream = connect(port, at, (error) => (stream.destroy(), resolve(error?.code ?? 'in')))
+    })
+    const hosts = [host, 'localhost', ...hasIPv6 ? ['::1'] : []]
+    t.deepEqual([address, await Promise.all(hosts.map(dial))], [host, hosts.map(() => 'in')])
+    await close(server)
+    t.deepEqual(await Promise.all(hosts.map(dial)), hosts.map(() => 'ERR_RESET'), 'and closes both')
+  })
+}
+
+test('fails to listen without a host when the port is taken at ::1', { skip: !hasIPv6 }, async (t) => {
+  const other = createServer(echo).listen(0, '::1')
+  t.teardown(() => void other.close())
+  const [server, listened] = [createServer(echo), deferred<GossipError | null>()]
+  server.listen(other.address()?.port ?? 0, listened.resolve)
+  t.match(String(await soon(listened.promise)), /EADDRINUSE/)
+  t.equal(server.address(), null)
+})
+
+test('tells a refused dialler that a port alone means the loopback', async (t) => {
+  const connected = deferred<GossipError | null>()
+  connect(await freePort(), host, connected.resolve)
+  t.match(String(await soon(connected.promise)), /ECONNREFUSED.*only a port.*loopback/)
 })
 
 test('listens and dials without a host', async (t) => {
