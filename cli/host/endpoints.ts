@@ -69,7 +69,7 @@ export class ServedNode {
   private async takeSessions(server: HttpServer, clients: boolean | undefined): Promise<void> {
     const { accepted, refused } = this.node.listening
     // The server's guard checks the origin.
-    const transport = ws({ server: server.http, origins: '*', admit: (request) => server.admit(request), clients })
+    const transport = ws({ server: server.http, origins: '*', check: (request) => server.admit(request), clients })
     await transport.listen(`ws://localhost${sessionPath}`, accepted, refused)
   }
 

@@ -97,7 +97,7 @@ export class HttpServer {
    *
    * @throws Refusal
    */
-  admit(raw: IncomingMessage): true {
+  admit(raw: IncomingMessage): void {
     // A link needs a real socket.
     if (raw.socket instanceof ReplayedSocket) throw new Refusal(400, 'the address of a WebSocket must be percent-encoded.')
     const token = new URLSearchParams(/\?([^#]*)/.exec(raw.url ?? '')?.[1]).get('token')
@@ -109,7 +109,6 @@ export class HttpServer {
     if (this.options.guard?.checksPeers !== true) this.guard?.checkReader(raw)
     // From now on the connection counts against the limits of links.
     if (!this.connections.release(raw.socket)) throw new Refusal(503, 'too many connections are open.')
-    return true
   }
 
   /** Accepts all pending connections, so that `close` does not reset them. */

@@ -53,8 +53,8 @@ export class RepeatFilter {
   readonly #reportedAt = new BoundedMap<string, number>(reportsMax)
 
   /** Returns whether a reason should be reported now, and if so, records that. */
-  take(why: Mismatch, address: string | null, now: number): boolean {
-    const key = `${why} ${address ?? ''}`
+  take(reason: string, address: string | null, now: number): boolean {
+    const key = `${reason} ${address ?? ''}`
     if (now < (this.#reportedAt.get(key) ?? -Infinity) + quietMs) return false
     this.#reportedAt.set(key, now)
     return true

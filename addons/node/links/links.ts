@@ -15,7 +15,7 @@ import { withoutToken } from '../../../lib/base/redact-address.js'
 import { BoundedMap } from '../../../lib/base/bounded-map.js'
 import { reportable, type GossipError } from '../../../lib/base/errors.js'
 import type { WakeScope } from '../../../lib/base/wake-from-sleep.js'
-import { nameInUse } from '../../../lib/base/connection-failures.js'
+import { nameInUse, rowOf } from '../../../lib/base/connection-failures.js'
 import { alarmOf, type Alarm } from '../../../lib/base/time.js'
 import type { Connection } from '../../../lib/transport/connection.js'
 import { turnAway } from '../../../lib/transport/refuse-connection.js'
@@ -128,7 +128,9 @@ export class Links {
   /** Emits `refused`, unless the same reason was recently emitted for that address. */
   reportRefusal(why: Mismatch, from: string | null, error: GossipError): void {
     this.node.emit('refusal', why)
-    if (this.#refusals.take(why, from, this.core.time.now())) this.node.emit('refused', why, withoutToken(from), error)
+    // An ordinary refusal must not hide that `admit` fails.
+    const reason = `${why} ${rowOf(error)?.remedy ?? ''}`
+    if (this.#refusals.take(reason, from, this.core.time.now())) this.node.emit('refused', why, withoutToken(from), error)
   }
 
   /**

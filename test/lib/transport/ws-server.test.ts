@@ -50,21 +50,28 @@ test('accepts pages from the same address or a listed origin, and refuses all ot
 })
 
 test('sends a refused page the reason immediately', async (t) => {
-  const node = nodeOf(t, 'node', {
-    listen: 'ws://127.0.0.1:0',
-    transports: {
-      ws: ws({
-        admit: () => {
-          throw new Error('Log in first.')
-        }
-      })
-    }
-  })
+  const node = nodeOf(t, 'node', { listen: 'ws://127.0.0.1:0', transports: { ws: ws({ admit: () => false }) } })
   const [uri] = await next(node, 'listening')
   const connect = (to: string, signal: AbortSignal): Promise<Connection> => opened(new WebSocket(to), signal, unreached)
   const page = nodeOf(t, 'page', { connect: uri, transports: { ws: { ...ws(), connect } } })
   const [, { error }] = await next(page, 'backoff')
-  t.match(error?.message ?? '', /^ERR_RIGHT: Log in first[.;] \w/)
+  t.match(error?.message ?? '', /^ERR_RIGHT: this page may not connect[.;] \w/)
+})
+
+test('tells the exception of admit only to the operator, also after an ordinary refusal of that address', async (t) => {
+  const failure = new Error('the database has refused the user "shop"')
+  const admit = async ({ headers }: IncomingMessage): Promise<false> =>
+    headers.origin === 'http://localhost' && Promise.reject(failure)
+  const [warnings, causes] = [t.capture(process, 'emitWarning'), [] as unknown[]]
+  for (const isHeard of [true, false]) {
+    const node = nodeOf(t, 'node', { listen: 'ws://127.0.0.1:0', transports: { ws: ws({ admit }) } })
+    if (isHeard) node.on('refused', (_why, _address, error) => causes.push(error?.cause))
+    const [uri] = await next(node, 'listening')
+    for (const origin of ['http://127.0.0.1', 'http://localhost'])
+      t.equal(await pageFrom(uri, origin), '4403 this page may not connect')
+  }
+  t.deepEqual(causes, [undefined, failure])
+  t.deepEqual(warnings().map(({ args: [text] }) => String(text).includes('"shop"')), [false, true])
 })
 
 test('checks the origin of a page before admit, and takes its own site if none is listed', async (t) => {
@@ -137,7 +144,7 @@ test('waits for an asynchronous admit before it starts a session', async (t) => 
   t.deepEqual(await Promise.all(['ann', 'bob', 'eve'].map(visit)), [
     'let in',
     '4403 this page may not connect',
-    '4403 log in first'
+    '4403 this page may not connect'
   ])
 })
 
@@ -156,7 +163,7 @@ test('closes promptly when a refused client has already sent data', async (t) =>
       once(guest, 'close').then(([code, reason]) => [code, String(reason)]),
       ms(deadlineMs, 'never', { ref: false })
     ]),
-    [4403, 'nobody knows you']
+    [4403, 'this page may not connect']
   )
 })
 
@@ -209,17 +216,14 @@ test('refuses an invalid WebSocket address, and wss:// without a certificate', a
 })
 
 test('answers a plain request with 426, and shortens a reason that is too long for a close frame', async (t) => {
-  const admit = ({ headers }: IncomingMessage): never => {
-    throw new Error('x'.repeat(Number(headers.cookie)))
-  }
-  const listener = await ws({ admit }).listen('ws://127.0.0.1:0', () => {})
+  const listener = await ws().listen('ws://127.0.0.1:0', () => {})
   t.teardown(() => listener.close())
   const [response] = await once(get(listener.uri.replace('ws:', 'http:'), { agent: false }), 'response') as [IncomingMessage]
   t.deepEqual([response.resume().statusCode, response.headers.upgrade], [426, 'websocket'])
-  for (const [cookie, expected] of [['123', 'x'.repeat(123)], ['124', 'this page may not connect']]) {
-    const [code, reason] = await once(new WebSocket(listener.uri, { headers: { cookie } }), 'close')
-    t.deepEqual([code, String(reason)], [4403, expected])
-  }
+  const reasonFor = (origin: string): string => `pages of ${origin} may not connect: add the site to origins`
+  const longest = 'https://'.padEnd(123 - reasonFor('').length, 'x')
+  t.equal(await pageFrom(listener.uri, longest), `4403 ${reasonFor(longest)}`)
+  t.equal(await pageFrom(listener.uri, `${longest}x`), '4403 this page may not connect')
 })
 
 test('leaves a WebSocket to the app when an earlier listener has taken it', async (t) => {
