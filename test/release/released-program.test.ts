@@ -178,7 +178,7 @@ function shape(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(shape)
   if (typeof value !== 'object' || value === null) return value
   const varying =
-    /^(at|since|message|rttMs|.*[bB]ytes.*|recv.*|sent.*|changesIn|changesOut|lag|rounds|audits|differences|mended|duplicates|paced|uptime.*|id|pid|life|records|entries|seq|cells|cellsBefore|version|identity|token)$/
+    /^(at|since|message|rttMs|.*[bB]ytes.*|recv.*|sent.*|changesIn|changesOut|lag|rounds|audits|differences|mended|duplicates|paced|uptime.*|id|pid|life|records|entries|seq|part|cells|cellsBefore|version|identity|token)$/
   return Object.fromEntries(
     Object.entries(value).map(([key, one]) => [key, varying.test(key) && !Array.isArray(one) ? typeof one : shape(one)])
   )
