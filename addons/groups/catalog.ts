@@ -57,6 +57,11 @@ export class GroupCatalog {
     return this.#queue.run(() => this.#read())
   }
 
+  /** Resolves when the reads and changes so far have ended. */
+  idle(): Promise<void> {
+    return this.#queue.run(() => Promise.resolve())
+  }
+
   /** Lets `change` edit a copy of the latest contents, and stores that. `change` may run again, and may throw to refuse. */
   update<Result>(change: (draft: Contents) => Result): Promise<Result> {
     return this.#queue.run(async () => {

@@ -36,9 +36,10 @@ export async function copyGroup(tab: Tab, id: string, options: RemovalOptions): 
 }
 
 /** Whether writes may be on their way from the pub. A group that was just joined is still empty. */
-function isFetching({ pub }: ActiveTab, { room, gone }: GroupRow): boolean {
+function isFetching({ pub }: ActiveTab, group: GroupRow): boolean {
+  const { room } = group
   const peer = pub.connection?.peer
-  if (peer === undefined || gone !== null || peer.fetched(room) !== null) return false
+  if (peer === undefined || !pub.isSyncable(group) || peer.fetched(room) !== null) return false
   const survey = peer.survey()
   const pending = survey.pendingOf(room)
   return !survey.isInSync(room) && pending?.reason !== 'forbidden' && pub.errorOf(pending) === null

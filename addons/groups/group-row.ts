@@ -22,7 +22,10 @@ import type { Replacement, Standing } from '../admission/messages.js'
 import type { Vector } from '../rooms/port/port.js'
 import type { Invitation } from './invitation.js'
 
-/** A move or renewal that has not reached its new room. The holder of the journal `slot` continues it. */
+/**
+ * A move or renewal that has not reached its new room. The holder of the journal `slot` continues it.
+ * No tab syncs the old room with a pub that still serves it to the other members.
+ */
 export type Move = Readonly<{
   how: Replacement
   room: string
@@ -30,6 +33,8 @@ export type Move = Readonly<{
   slot: number
   /** Whether writes that this device cannot take may stay behind. */
   discard?: boolean
+  /** Set once the pub has accepted a renewal. The copy could miss a later write. */
+  isCopying?: true
 }>
 
 export type Gone = 'moved' | 'renewed' | 'ended' | 'unlisted' | 'foreign'
@@ -116,6 +121,10 @@ export function beginMove(group: Row, move: Omit<Move, 'discard'>, discard: bool
   return group.move
 }
 
+export function beginCopy(group: Row): void {
+  group.move &&= { ...group.move, isCopying: true }
+}
+
 /** Lets the holder of another journal continue the move. */
 export function handOverMove(group: Row, slot: number): void {
   group.move &&= { ...group.move, slot }
@@ -136,6 +145,7 @@ export function moveTo(group: Row, { room, secret, ticket }: Omit<Invitation, 'i
 export function finishMove(group: Row, next: Invitation): void {
   releaseLater(group, group.room)
   moveTo(group, next)
+  group.isOwner = true
 }
 
 /**

@@ -188,11 +188,11 @@ export class Groups<S extends Schema = Schema> extends Emitter<GroupsEvents> {
 
   /**
    * Gives a group a new secret, and resolves with the new link. That removes each member that does
-   * not get the link. A move frees no space.
+   * not get the link. No write after the call reaches the old link. A move frees no space.
    *
    * Rejects with `ERR_RIGHT` unless this user owns the group, with `ERR_FULL` beyond the user's quota,
-   * or with `ERR_TIMEOUT`. A move that has begun goes on by itself, also after a restart. It waits
-   * while this device has no space for a saved write, unless `discard` is true.
+   * or with `ERR_TIMEOUT`. An owner's move goes on even then, also offline and after a restart. It
+   * waits while this device has no space for a saved write, unless `discard` is true.
    */
   async move(id: string, options: RemovalOptions = {}): Promise<string> {
     const { tab } = this.running()

@@ -3,15 +3,19 @@
  */
 import type { Replacement } from '../admission/messages.js'
 import { GossipError } from '../../lib/base/errors.js'
+import { ignore } from '../../lib/base/pull.js'
 import { createSecret } from '../private/secret.js'
+import type { ActiveTab } from './active-tab.js'
 import { checkSpace, groupIn } from './catalog.js'
-import { beginMove, hasBeenOwner, type GroupRow } from './group-row.js'
+import { abandonMove, beginMove, hasBeenOwner, type GroupRow } from './group-row.js'
 import { invitationOf } from './invitation.js'
 import { goneError } from './published-list.js'
 import { timeoutMsDefault, type RemovalOptions } from './options.js'
 import { checkCopyable } from './pub/copy-live-values.js'
+import { listedError } from './pub/group-moves.js'
 import type { Answer } from './pub/pub-link.js'
 import type { Tab } from './tab.js'
+import type { HeldJournal } from './tabs/held-journal.js'
 
 /**
  * Resolves with the group in its new room, once that is uploaded or full. If the room is full,
@@ -20,7 +24,8 @@ import type { Tab } from './tab.js'
 export async function replaceRoom(tab: Tab, id: string, how: Replacement, options: RemovalOptions): Promise<GroupRow> {
   const { timeoutMs = timeoutMsDefault, discard = false } = options
   const { context } = tab
-  const room = await record(tab, id, how, { timeoutMs, discard })
+  const recording = record(tab, id, how, { timeoutMs, discard })
+  const room = await tab.whileRecording(id, recording)
   let refusal: Error | undefined
   const stopWatching = tab.active?.moves.watch(room, (error) => {
     refusal = error
@@ -29,7 +34,7 @@ export async function replaceRoom(tab: Tab, id: string, how: Replacement, option
   return context.until(() => {
     const next = context.catalog.value.groups.find((group) => group.room === room || group.former.includes(room))
     if (next !== undefined) return isFinished(tab, next) && next
-    if (groupIn(context.catalog.value, id).move?.room === room) return false
+    if (refusal === undefined && groupIn(context.catalog.value, id).move?.room === room) return false
     throw refusal ??
       new GossipError('ERR_RIGHT', 'the pub has refused the new room, or another move came first; this call changed nothing.')
   }, { timeoutMs, outcome: 'the work continues in the background, and groups.list will have the new link', cause }).finally(
@@ -41,36 +46,57 @@ function isFinished(tab: Tab, next: GroupRow): boolean {
   return next.replaced.length === 0 || ['full', 'gone'].includes(tab.conditions()(next).state)
 }
 
-/** Resolves with the new room's name. A second call joins the first, as after a double click. */
+/**
+ * Stores the call in the catalog, also offline, and resolves with the new room's name. A second call
+ * joins the first, as after a double click.
+ *
+ * The room is paused from the call's own turn on. So no later write reaches a peer, or outlives a
+ * crash, unless the catalog has the move, which then holds the room back.
+ */
 async function record(tab: Tab, id: string, how: Replacement, { timeoutMs, discard }: RemovalOptions): Promise<string> {
   const { catalog } = tab.context
-  const { room, secret } = await invitationOf(await createSecret())
-  await catalog.refresh()
-  const { own } = await tab.demand((active) => {
-    const group = groupIn(catalog.value, id)
-    checkMovable(group, how)
-    if (tab.lock.isTaken || !active.own.journal.isReady(group.room)) return false
-    if (group.move !== null) return active
-    const answer = active.pub.connection?.answers.get(group.room)
-    if (answer === undefined) return false
-    checkAnswer(answer, group, how)
-    return active
-  }, { timeoutMs, outcome: 'nothing was changed' })
-  if (how === 'renew' && !discard) await own.journal.use(groupIn(catalog.value, id).room, checkCopyable)
-  return own.update((draft) => {
-    if (how === 'renew') checkSpace(draft)
-    const group = groupIn(draft, id)
-    checkMovable(group, how)
-    return beginMove(group, { how, room, secret, slot: own.journal.slot }, discard === true).room
-  })
+  const withRoom = (active: ActiveTab | null): ActiveTab | false =>
+    active?.own.journal.isReady(groupIn(catalog.value, id).room) === true && active
+  // No store of the group is open during these two waits.
+  if (catalog.find(id) === undefined) await catalog.refresh()
+  const { own, own: { journal }, pub, moves } = withRoom(tab.active) ||
+    await tab.demand(withRoom, { timeoutMs, outcome: 'nothing was changed' })
+  const old = groupIn(catalog.value, id)
+  // The pub was never asked for such a move, and its error advises a renewal.
+  const hopeless = how === 'renew' && moves.failureOf(old)?.cause === 'listed' ? old.move : null
+  if (hopeless === null) checkMovable(old, how)
+  checkAnswer(pub.connection?.answers.get(old.room), old, how)
+  const resume = journal.port.pause(old.room)
+  try {
+    if (how === 'renew' && !discard) await checkPaused(journal, old.room)
+    const { room, secret } = await invitationOf(await createSecret())
+    return await own.update((draft) => {
+      if (how === 'renew') checkSpace(draft)
+      const group = groupIn(draft, id)
+      if (hopeless !== null && group.move?.room === hopeless.room) abandonMove(group)
+      checkMovable(group, how)
+      return beginMove(group, { how, room, secret, slot: journal.slot }, discard === true).room
+    })
+  } finally {
+    resume()
+  }
 }
 
-/** Refuses a call whose new link the pub would not confirm. */
-function checkAnswer({ refusal, isListed }: Answer, group: GroupRow, how: Replacement): void {
-  if (refusal !== null && hasBeenOwner(group)) throw refusal
-  if (!isListed || how !== 'move') return
-  const problem = 'the pub knows the group only by a listed ticket, and not by its id'
-  throw new GossipError('ERR_RIGHT', `${problem}; nothing was changed. To remove a member, renew or copy the group.`)
+/** Runs `checkCopyable`. It cannot wait for the close of a paused room's store. The rooms report a failing disk. */
+async function checkPaused(journal: HeldJournal, room: string): Promise<void> {
+  const store = await journal.open(room)
+  try {
+    checkCopyable(store)
+  } finally {
+    store.close().catch(ignore)
+  }
+}
+
+/** Refuses a call if the pub has already said that it would not confirm the new link. */
+function checkAnswer(answer: Answer | undefined, group: GroupRow, how: Replacement): void {
+  if (answer === undefined) return
+  if (answer.refusal !== null && hasBeenOwner(group)) throw answer.refusal
+  if (answer.isListed && how === 'move') throw listedError()
 }
 
 function checkMovable(group: GroupRow, how: Replacement): void {

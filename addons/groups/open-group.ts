@@ -29,6 +29,8 @@ export async function openStore(tab: Tab, removal: GroupRemoval, id: string): Pr
     const isCurrent = (): boolean => journal.isReady(room) && catalog.find(id)?.room === room
     const opening = journal.open(room, guardOf(tab, removal, id))
     const store = await opening.catch((error: unknown) => (isCurrent() ? Promise.reject(error) : null))
+    // A move has paused the room only if it was loaded at the call.
+    if (tab.isRecording(id)) await tab.context.until(() => !tab.isRecording(id))
     if (store !== null && isCurrent()) return store
   }
 }
@@ -45,7 +47,7 @@ function guardOf({ context: { catalog } }: Tab, removal: GroupRemoval, id: strin
     }
     if (group === undefined || removal.isRemoving(group)) throw pausedError('removed from this device')
     if (group.gone !== null) throw goneError(group.gone)
-    if (group.move?.how === 'renew') throw pausedError('renewed')
+    if (group.move?.isCopying) throw pausedError('renewed')
   }
 }
 

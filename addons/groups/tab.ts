@@ -61,6 +61,8 @@ export class Tab {
   /** The calls that need a journal, even if the tab is hidden. */
   #demands = 0
   #taking: Promise<void> | null = null
+  /** The calls of `move` and `renew` that the catalog does not have yet, each with its group's id. */
+  readonly #recordings = new Map<Promise<unknown>, string>()
 
   constructor(device: Device, given: GroupsOptions, private readonly listener: TabListener) {
     this.context = new GroupsContext(device, given, {
@@ -99,6 +101,19 @@ export class Tab {
       if (this.context.isClosed || !this.#isCurrent(draft)) throw groupsClosed()
       return change(draft)
     })
+  }
+
+  /** Lets `open` of a group, and `close`, wait until the catalog has the group's move. */
+  whileRecording<Result>(id: string, recording: Promise<Result>): Promise<Result> {
+    this.#recordings.set(recording, id)
+    return recording.finally(() => {
+      this.#recordings.delete(recording)
+      this.context.reviewIn(0)
+    })
+  }
+
+  isRecording(id: string): boolean {
+    return [...this.#recordings.values()].includes(id)
   }
 
   /** Returns a function that gives the present state of a group. */
@@ -169,7 +184,7 @@ export class Tab {
     const { context, active } = this
     context.close()
     // A missing record only makes a later `leave` ask for the pub, or for `discard`.
-    await Promise.allSettled([active?.sent.flush(), this.#taking])
+    await Promise.allSettled([active?.sent.flush(), this.#taking, ...this.#recordings.keys()])
     try {
       if (this.active === null) await this.#active?.own.journal.close()
       else await this.active.own.journal.rooms.close()

@@ -49,7 +49,7 @@ export function useNewLink(groups, show) {
 const Waiting = () => (
   <div role="alert" className="toast card">
     <p>
-      <b>Making a new link…</b> Keep this page open until the pub has answered.
+      <b>Making a new link…</b> Until the pub has answered, what you write stays on this device.
     </p>
     <progress />
   </div>

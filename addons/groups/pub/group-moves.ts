@@ -1,7 +1,7 @@
 /**
  * Carries out the moves and renewals that the catalog has recorded. Each step can be repeated.
  *
- * 1. The catalog has the new secret, so a lost answer loses no group.
+ * 1. The catalog has the new secret, so a lost answer loses no group. The old room stops syncing.
  * 2. The pub replaces the room. No other member can write to it from then on.
  * 3. This journal fetches all of it. It does not wait to send, because the room may be full.
  * 4. The catalog names the new room. Each journal then renames the old one. A renewal copies first.
@@ -9,19 +9,31 @@
  *
  * If the pub has lost the old room, steps 2 and 3 are left out, and `reupload.ts` brings the new room
  * to the pub.
+ *
+ * If the pub refuses an owner, step 2 is repeated, because giving up would send the later writes to
+ * the removed member.
  */
 import { refusalOf } from '../../admission/messages.js'
 import { GossipError, isGossipError, reasonIn } from '../../../lib/base/errors.js'
 import type { RefusalCode } from '../../../lib/protocol/replica/acceptance.js'
 import type { Contents } from '../catalog.js'
-import { abandonMove, finishMove, finishRenewal, hasBeenOwner, noteReleased, type GroupRow, type Move } from '../group-row.js'
+import {
+  abandonMove,
+  beginCopy,
+  finishMove,
+  finishRenewal,
+  hasBeenOwner,
+  noteReleased,
+  type GroupRow,
+  type Move
+} from '../group-row.js'
 import type { GroupsContext } from '../context.js'
 import type { GroupStore } from '../device.js'
 import { invitationOf } from '../invitation.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
 import type { SiblingJournals } from '../tabs/sibling-journals.js'
 import { copyValues, leftBehindError } from './copy-live-values.js'
-import type { PubLink, PubConnection } from './pub-link.js'
+import { standingOf, type PubLink, type PubConnection } from './pub-link.js'
 import { refusalIn } from './reupload.js'
 import type { SentWrites } from './sent-writes.js'
 
@@ -76,7 +88,8 @@ export class GroupMoves {
     const next = await invitationOf(move.secret)
     const old = await this.#replace(connection, group, move, next.ticket)
     this.context.trace(`${move.how}: the pub answers`, group.room, old instanceof Error ? refusalOf(old) : old)
-    if (old instanceof Error) return this.#abandon(connection, group, move, old)
+    if (old instanceof Error) return this.#refuse(connection, group, move, old)
+    if (move.how === 'renew') await this.#finish(move, beginCopy)
     if (!this.#isRecorded(move)) return
     if (old === 'kept') {
       const isFetched = await journal.use(group.room, () => this.fetch(connection, group, move))
@@ -90,6 +103,11 @@ export class GroupMoves {
 
   /** Resolves with what the pub has of the old room, or with its refusal. */
   async #replace({ requests }: PubConnection, group: GroupRow, { how }: Move, ticket: string): Promise<OldRoom | Error> {
+    const standing = await requests.check(group.id, group.room)
+    if (standing.isListed && how === 'move') return listedError()
+    const isNew = standing.state === 'unknown' && group.isCreator && !hasBeenOwner(group)
+    const unadmitted = isNew ? await refusalIn(requests.admit(group.ticket)) : null
+    if (unadmitted !== null) return unadmitted
     const replacing = requests.replace(group.room, ticket, how)
     const refusal = await refusalIn(replacing)
     if (refusal === null) return (await replacing).isReleased ? 'deleted' : 'kept'
@@ -109,7 +127,7 @@ export class GroupMoves {
     const isForbidden = (): boolean => peer.reasonOf(room) === 'forbidden'
     const patientUntil = context.time.now() + forbiddenMsMax
     context.reviewAt(patientUntil)
-    pub.restart(room)
+    pub.fetchReplaced(connection, room)
     await this.#until(
       connection,
       move,
@@ -145,12 +163,18 @@ export class GroupMoves {
     if (errors.length > 0) this.context.report(leftBehindError('renewal', errors), id)
   }
 
-  /** An earlier attempt may have succeeded, with a token that this tab lacks. The new secret must then stay. */
-  async #abandon({ requests, answers }: PubConnection, { id, room }: GroupRow, move: Move, refusal: Error): Promise<void> {
-    const { state } = await requests.check(move.how === 'move' ? id : move.room, move.room)
-    if (state === 'current') throw refusal
+  /** Gives up a refused move if the old room is closed, or is not this user's. Otherwise it throws, so that the move is repeated. */
+  async #refuse({ requests, answers }: PubConnection, group: GroupRow, move: Move, refusal: Error): Promise<void> {
+    const { id, room } = group
+    // An earlier attempt may have succeeded, with a token that this tab lacks. The new secret must then stay.
+    if ((await requests.check(move.how === 'move' ? id : move.room, move.room)).state === 'current') throw refusal
+    const { state, isOwner } = await standingOf(requests, id, room)
+    const isClosed = state === 'moved' || state === 'renewed' || state === 'ended'
+    const isOwn = group.isOwner || isOwner || (group.isCreator && state === 'unknown')
     const callers = [...this.#callers].filter((caller) => caller.room === move.room)
-    for (const caller of callers) caller.onRefusal(refusal)
+    const waiting = isOwn && !isClosed ? waitingError(refusal) : null
+    for (const caller of callers) caller.onRefusal(waiting ?? refusal)
+    if (waiting !== null) throw waiting
     if (callers.length === 0) this.context.report(abandonedError(refusal), id)
     answers.delete(room)
     await this.#finish(move, (row, { journals }) => {
@@ -196,6 +220,20 @@ function incompleteError({ how }: Move, codes: string[]): GossipError {
 
 function lostError(problem: string): GossipError {
   return new GossipError('ERR_LOST', `${problem}; only other members' copies keep the writes that this device lacks.`)
+}
+
+export function listedError(): GossipError {
+  const problem = 'the pub knows the group only by a listed ticket, and not by its id'
+  const remedy = 'To remove a member, renew or copy the group.'
+  return new GossipError('ERR_RIGHT', `${problem}; nothing was changed. ${remedy}`, { cause: 'listed' })
+}
+
+function waitingError(refusal: Error): Error {
+  if (!isGossipError(refusal)) return refusal
+  const problem = 'the pub refuses the new link, so the old one still works, and writes stay on this device.'
+  const remedy = 'The device keeps trying. If the reason stays, copy the group.'
+  const reason = reasonIn(refusal).replace('; nothing was changed', '')
+  return new GossipError(refusal.code, `${problem} ${remedy} The reason: ${reason}`, { cause: refusal.cause })
 }
 
 function abandonedError(cause: Error): Error {

@@ -23,7 +23,14 @@ const askAgainMs = 30_000
 export type Answer = Standing & { refusal: Error | null; wasForbidden: boolean; at: number }
 
 /** One stream to the pub, with all that ends with it. */
-export type PubConnection = { peer: RoomsPeer; requests: PubRequests; jobs: BackgroundJobs; answers: Map<string, Answer> }
+export type PubConnection = {
+  peer: RoomsPeer
+  requests: PubRequests
+  jobs: BackgroundJobs
+  answers: Map<string, Answer>
+  /** The rooms that the pub has closed to the other members, at this stream's request. */
+  replaced: Set<string>
+}
 
 const unreached: Survey = { pendingOf: () => null, isDelivered: () => false, isInSync: () => false }
 
@@ -109,8 +116,15 @@ export class PubLink {
     return this.connection?.peer.errorOf(pending) ?? null
   }
 
-  /** Ends a room's session, and begins another. */
-  restart(room: string): void {
+  /** Whether a group's room may sync. A member who is being removed can read it until the pub has replaced it. */
+  isSyncable({ gone, move, room }: GroupRow): boolean {
+    return gone === null && (move === null || this.#connection?.replaced.has(room) === true)
+  }
+
+  /** Begins a new session of a room that the pub has replaced. */
+  fetchReplaced(connection: PubConnection, room: string): void {
+    if (connection !== this.#connection) return
+    connection.replaced.add(room)
     this.#want(room, false)
     this.#want(room, true)
   }
@@ -124,7 +138,7 @@ export class PubLink {
 
   review(): void {
     const { catalog: { value: { groups } }, time } = this.context
-    const live = new Set(groups.filter(({ gone }) => gone === null).map(({ room }) => room))
+    const live = new Set(groups.filter((group) => this.isSyncable(group)).map(({ room }) => room))
     for (const room of [...this.#wanted, ...live]) this.#want(room, live.has(room))
     const { connection } = this
     if (connection === null) return
@@ -153,7 +167,11 @@ export class PubLink {
     const requests = new PubRequests(stream, tokenOf(context.given))
     const peer = this.own.journal.port.watchPeer(stream, context.reviewSoon)
     this.own.journal.port.watchSessionEnds(stream, (room, lacking) => this.onSessionEnd(room, lacking))
-    this.#connection = { peer, requests, jobs: new BackgroundJobs(context, () => !peer.isOpen), answers: new Map() }
+    const replaced = this.#connection?.replaced ?? []
+    const jobs = new BackgroundJobs(context, () => !peer.isOpen)
+    this.#connection = { peer, requests, jobs, answers: new Map(), replaced: new Set() }
+    // A restored pub may serve those rooms again.
+    for (const room of replaced) this.#want(room, false)
     const review = (): void => context.reviewIn(0)
     requests.admits.then(review, review)
     requests.onRecheck = (room) => {

@@ -23,7 +23,10 @@ export class SiblingLink {
   #openRead: SourceCallback<unknown> | null = null
 
   constructor(private readonly context: GroupsContext, private readonly journal: HeldJournal, name: string) {
-    this.#channel = context.device.channel(name, (text) => (text === bye ? this.end() : this.#receive(parseJson(text))))
+    // A tab tells of a move before it sends later writes. So those wait until this tab has read of the move.
+    this.#channel = context.device.channel(name, (text) => {
+      void context.catalog.idle().then(() => (text === bye ? this.end() : this.#receive(parseJson(text))))
+    })
   }
 
   /** The called tab begins. The caller follows at the first frame. */
@@ -50,6 +53,7 @@ export class SiblingLink {
   }
 
   #receive(frame: unknown): void {
+    if (this.isEnded) return
     if (this.#stream === null) this.begin()
     const cb = this.#openRead
     this.#openRead = null

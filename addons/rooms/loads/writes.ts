@@ -94,3 +94,8 @@ export class SessionWrites {
 function vectorOf(writes: Iterable<readonly [{ id: string }, number]>): Vector {
   return Object.fromEntries([...writes].map(([{ id }, seq]) => [id, seq]))
 }
+
+/** Keeps a room's later changes in memory, until the returned function is called. */
+export function pauseJournal({ replica }: Core): (() => void) | undefined {
+  return replica.writer?.pause()
+}

@@ -2,8 +2,9 @@
  * Defines all that a layer above rooms may use beyond their public calls. Groups stand on it, and
  * test/repository/layers.ts keeps them from reaching further.
  */
+import { ignore } from '../../../lib/base/pull.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import { measure, type Measure, type Vector } from '../loads/writes.js'
+import { measure, pauseJournal, type Measure, type Vector } from '../loads/writes.js'
 import type { RoomsStreamOptions } from '../options.js'
 import type { OpenRoom, Rooms } from '../rooms.js'
 import type { RoomsStream } from '../wire/rooms-stream.js'
@@ -61,6 +62,15 @@ export class RoomsPort {
   measure(name: string, isChosen: (host: string) => boolean): Measure | null {
     const store = this.#rooms.cache.find(name)?.store
     return store ? measure(store.core, isChosen) : null
+  }
+
+  /**
+   * Keeps the later changes of a loaded room from the disk and from all peers, until the returned
+   * function is called. Its stores cannot finish closing meanwhile.
+   */
+  pause(name: string): () => void {
+    const store = this.#rooms.cache.find(name)?.store
+    return (store && pauseJournal(store.core)) ?? ignore
   }
 
   /** Creates a stream to other rooms of this device. Their acknowledgements do not count for `settled`. */

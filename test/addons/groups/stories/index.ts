@@ -7,6 +7,7 @@ import { logoutStories } from './logouts.js'
 import { lostPubStories } from './lost-pubs.js'
 import { moveStories } from './moves.js'
 import { obstacleStories } from './obstacles.js'
+import { removalStories } from './removals.js'
 import { tabStories } from './tabs.js'
 
 export const stories = {
@@ -16,5 +17,6 @@ export const stories = {
   ...lostPubStories,
   ...moveStories,
   ...obstacleStories,
+  ...removalStories,
   ...tabStories
 }

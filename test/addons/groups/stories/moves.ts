@@ -266,15 +266,12 @@ export const moveStories = {
     await ann.groups.ready(id, { timeoutMs: 5_000 })
   },
 
-  async 'changes nothing when a renewal meets another kind, or a move finds no pub'(world) {
+  async 'changes nothing when a renewal meets another kind'(world) {
     const { ann: { profile }, id, link } = await world.family()
     const ann = await profile.tab({ options: () => ({ kinds: [distinct] }) })
     await ann.use(id, (store) => store.use(distinct, 'visitors').add('bob'))
     await assert.rejects(ann.groups.renew(id), { code: 'ERR_OPTION', message: /visitors/ })
-    profile.setOnline(false)
-    await world.sleep(1_000)
-    await assert.rejects(ann.groups.move(id, { timeoutMs: 1_000 }), { code: 'ERR_TIMEOUT', message: /nothing was changed/ })
-    profile.setOnline(true)
+    await ann.add(id, 'tea')
     await ann.groups.ready(id)
     assert.equal(ann.row(id).link, link)
   },

@@ -28,19 +28,6 @@ async function crashDuringMove(world: World, tab: SimTab, id: string, isDue: () 
 const soon = { timeoutMs: 3_000 }
 
 export const obstacleStories = {
-  async 'reports a refused move when its caller has gone'(world) {
-    const { ann, id } = await world.family()
-    // These use up the reserve that moves have beyond dailyMax.
-    for (let i = 0; i < 10; i += 1) await ann.groups.move(id)
-    const { link } = ann.row(id)
-    await crashDuringMove(world, ann, id, () => ann.profile.catalog.text?.includes('"how"') === true)
-    await world.pub.setQuota('ann', { dailyMax: 1 })
-    const next = await ann.profile.tab()
-    await next.groups.ready(id)
-    assert.equal(next.row(id).link, link)
-    assert.match(next.errors.join(), /ERR_FULL.*old link still works.*dailyMax/)
-  },
-
   async 'shows the progress of a long join only until it is in sync'(world) {
     const { ann, id, link } = await world.family()
     const store = await ann.groups.open(id)
