@@ -20,6 +20,8 @@ const marginMs = 1_000
 
 const hashDigits = 8
 
+const polledLengthMax = 20_000
+
 /** Gets each change after the first read. Null: lost changes were merged with newer ones, and the ledger was rebuilt. */
 export type Watcher = (change: Change | null) => void
 
@@ -88,7 +90,7 @@ export class Admissions {
         const record = recordAfter(this.#records.at(-1), change)
         await this.storage.append(index, record)
         await this.#read()
-        if (this.#records[index] === record) return
+        if (this.#records[index] === record) return this.#endWithSmallRecord()
         if (this.#records.length <= index) throw notKeptError()
       }
     })
@@ -97,6 +99,12 @@ export class Admissions {
   /** Resolves when the calls so far have ended. */
   idle(): Promise<void> {
     return this.#queue.run(() => Promise.resolve())
+  }
+
+  /** Each poll reads the last record, and one that changes all groups can be large. */
+  async #endWithSmallRecord(): Promise<void> {
+    const last = this.#records.at(-1) ?? ''
+    if (last.length > polledLengthMax) await this.storage.append(this.#records.length, recordAfter(last, {}))
   }
 
   /** Reads the last known record too, to notice a restored backup. */

@@ -32,16 +32,19 @@ export type RoomEntry = Readonly<{
   data: 'kept' | 'released' | 'deleted'
   /** Set if a replay, a merge or the operator has retired the room. No owner has fetched it, or has chosen to delete it. */
   isUnfetched?: true
+  /** Set by a restore, until the owner or the operator confirms that no later move is missing. No member gets the room. */
+  isHeld?: true
 }>
 
 /** One atomic step. Its entries replace those of the same names. With `admission`, each new room counts toward `dailyMax`. */
 export type Change = { owners?: OwnerEntry[]; rooms?: RoomEntry[]; admission?: { owner: string; at: number } }
 
-const format = 1
+/** Only a record with a held room has format 2, because a reader of format 1 would serve that room. */
+const formats: readonly unknown[] = [1, 2]
 const dayMs = 86_400_000
 
 export function recordOf(change: Change): string {
-  return JSON.stringify({ format, ...change })
+  return JSON.stringify({ format: change.rooms?.some(({ isHeld }) => isHeld) ? 2 : 1, ...change })
 }
 
 /** @throws GossipError `ERR_JOURNAL` */
@@ -52,7 +55,7 @@ export function changeIn(record: string): Change {
   } catch {
     // The parser's message may quote a ticket.
   }
-  if (isObject(change) && change['format'] === format) return change
+  if (isObject(change) && formats.includes(change['format'])) return change
   const [problem, remedy] = isObject(change) ? ['have a newer format', 'Update pull-gossip'] : ['are damaged', 'Restore a backup']
   throw new GossipError('ERR_JOURNAL', `the pub's admissions ${problem}; nothing was changed. ${remedy}.`)
 }
@@ -101,6 +104,11 @@ export class AdmissionLedger {
   /** The rooms that count toward an owner's `roomsMax`. */
   keptBy(owner: string): RoomEntry[] {
     return [...this.#keptByOwner.get(owner) ?? []]
+  }
+
+  /** The present room of each group that has an owner. */
+  current(): RoomEntry[] {
+    return [...this.#rooms.values()].filter(({ state }) => state === 'current')
   }
 
   released(): RoomEntry[] {

@@ -26,6 +26,8 @@ export type Owner = {
   rooms: string[]
   /** The old rooms of moves and renewals that are not finished. */
   replacedRooms: string[]
+  /** Those of `rooms` that the pub does not serve since a restore, until this owner connects. */
+  heldRooms: string[]
   /** The rooms that were admitted in the last 24 hours. */
   admissions: number
 }
@@ -86,6 +88,23 @@ export class Operator {
     })
   }
 
+  /**
+   * Serves the group with this current room, or `'all'` groups, although their owners have not connected
+   * since a restore. Members who were removed after the backup then get in. Resolves with the rooms that were held.
+   */
+  async release(room: string): Promise<string[]> {
+    if (room !== 'all') checkRoom(room)
+    let released: string[] = []
+    await this.admissions.change((rules) => {
+      const entries = rules.ledger.current().filter((entry) => room === 'all' || entry.room === room)
+      if (room !== 'all' && entries.length === 0) throw misuse(`${room} is not the current room of a group that has an owner`)
+      const change = rules.endHolds(entries)
+      released = change?.rooms?.map((entry) => entry.room) ?? []
+      return change
+    })
+    return released
+  }
+
   /** Resolves with all owners, by name. */
   async owners(): Promise<Owner[]> {
     await this.admissions.refresh()
@@ -119,6 +138,7 @@ export function* ownersIn(rules: AdmissionRules): Work<Owner[]> {
       quota: rules.quotaOf(name),
       rooms: kept.filter(({ state }) => state === 'current').map(({ room }) => room),
       replacedRooms: kept.filter(({ state }) => state !== 'current').map(({ room }) => room),
+      heldRooms: kept.map(({ room }) => room).filter((room) => rules.isHeld(room)),
       admissions: rules.admissionsOf(name)
     })
   })

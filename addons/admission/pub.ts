@@ -27,8 +27,13 @@ import { sentenceOnStrays, RoomUpkeep } from './room-upkeep.js'
 
 /** The options of `createPub`. Those that `createRooms` has too mean the same. */
 export type CreatePubOptions =
-  & Pick<RoomsOptions, 'host' | 'journal' | 'restored' | 'limits' | 'debug' | 'time' | 'now' | 'random'>
+  & Pick<RoomsOptions, 'host' | 'journal' | 'limits' | 'debug' | 'time' | 'now' | 'random'>
   & {
+    /**
+     * Pass it at the first start after a restore from a backup. The pub then serves each group only once
+     * its owner has connected, or after `release`, because the backup may list removed members.
+     */
+    restored?: boolean | undefined
     /** The quota of each owner that has none of its own. */
     quota?: GivenQuota | undefined
     /** The rooms that the pub admits in its whole life, because it remembers each. Moves get a tenth more. Default: 100,000. */
@@ -143,10 +148,13 @@ export async function startPub(given: CreatePubOptions, createRooms: (options: R
   if (policy.quota.bytesMax > (policy.highestBytesMax ?? Infinity))
     warn(`a room in a database can have ${highestBytesMax >> 20} MiB at most, so the pub takes that as its bytesMax`)
   const storageOf = admissionsIn(storage ?? given.journal)
-  const rooms = await createRooms({ ...ofRooms, options: (room) => optionsOf(room, admissions.rules, storeLimits) })
+  // The rooms in a database notice a restore by themselves.
+  const restored = isSharedStorage(given.journal) ? undefined : given.restored
+  const rooms = await createRooms({ ...ofRooms, restored, options: (room) => optionsOf(room, admissions.rules, storeLimits) })
   const admissions: Admissions = new Admissions(storageOf(rooms), policy, given.time)
   try {
     await admissions.refresh()
+    if (given.restored === true) await admissions.change((rules) => rules.holdAll())
     const pub = new Pub(rooms, admissions, given.debug)
     await pub.checkStoredRooms(tickets !== undefined)
     return pub

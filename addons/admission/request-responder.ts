@@ -66,6 +66,7 @@ export class RequestResponder implements Extension {
   allows(room: string): boolean {
     const { rules } = this.context.admissions
     const entry = rules.ledger.room(room)
+    if (rules.isHeld(room)) return false
     return rules.isServed(room) || (entry?.data === 'kept' && entry.owner === this.#replaced.get(room)?.())
   }
 
@@ -170,9 +171,12 @@ export class RequestResponder implements Extension {
     if (state === 'foreign' && rules.isListedAlone(room)) notes.push('listed')
     if (entry?.isUnfetched) notes.push('unfetched')
     if (state === 'current' && entry !== undefined && asker() !== null && !isOwner) notes.push('other')
+    // A member that does not know the note then waits for the owner, as if the pub had lost the room.
+    const isHeld = state === 'current' && rules.isHeld(room)
+    if (isHeld) notes.push('held')
     this.#checker = asker
     this.#noteOwner(room, isOwner)
-    answer(state, isOwner, ...notes)
+    answer(isHeld ? 'unknown' : state, isOwner, ...notes)
   }
 
   #noteOwner(room: string, isOwner: boolean): void {

@@ -58,10 +58,10 @@ export class PubRequests {
     if (notes.includes('listed')) standing.isListed = true
     if (notes.includes('unfetched')) standing.isUnfetched = true
     if (notes.includes('other')) standing.hasOtherOwner = true
-    return standing
+    return notes.includes('held') ? { ...standing, state: 'current', isHeld: true } : standing
   }
 
-  /** Begins a group, whose id is the ticket's room. A room that is served already keeps its owner. */
+  /** Begins a group, whose id is the ticket's room. An admitted room keeps its owner, who thereby ends its hold. */
   async admit(ticket: string): Promise<void> {
     await this.#change(['admit', ticketIn(ticket)])
   }

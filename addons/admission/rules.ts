@@ -40,9 +40,13 @@ export class AdmissionRules {
     return entry === undefined || entry.data === 'kept' ? entry?.ticket ?? this.policy.listed(room) : undefined
   }
 
-  /** Whether each holder of the ticket may use the room. */
+  /** Whether each holder of the ticket may use the room, unless it is held. */
   isServed(room: string): boolean {
     return !this.isRetired(room) && this.ticketOf(room) !== undefined
+  }
+
+  isHeld(room: string): boolean {
+    return this.ledger.room(room)?.isHeld === true && !this.isRetired(room)
   }
 
   isRetired(room: string): boolean {
@@ -76,7 +80,7 @@ export class AdmissionRules {
   }
 
   admit(owner: string | null, fresh: Candidate): Change | null {
-    if (this.isServed(fresh.room)) return null
+    if (this.isServed(fresh.room)) return this.#confirm(owner, fresh.room)
     if (this.#isKnown(fresh.room, fresh.isStored)) throw refused('retired')
     if (owner === null) throw refused('token')
     this.#checkNewGroup(owner)
@@ -110,7 +114,8 @@ export class AdmissionRules {
       return this.#admission(asker, first.room, last, passed([first, ...between], last, first.room, asker))
     }
     const old = this.#owned(asker, first.room)
-    if (old.state === 'moved' && this.stateOf(old.id, last.room, last.isStored) === 'current') return null
+    if (old.state === 'moved' && this.stateOf(old.id, last.room, last.isStored) === 'current')
+      return this.#confirm(asker, last.room)
     this.#checkReplacement(old, [...between, last])
     this.#checkCounts(asker, 'move', between.length + 1)
     const revived: RoomEntry = { ...this.#retired(old, 'moved', between[0] ?? last), isUnfetched: true }
@@ -134,6 +139,22 @@ export class AdmissionRules {
   reassign(room: string, owner: string): Change {
     const entry = this.ledger.room(room) ?? current(room, room, owner, null)
     return { rooms: [entry, ...this.#keptBefore(entry)].map((one) => ({ ...one, owner })) }
+  }
+
+  /** Holds all groups, because a backup may have the room of a member who was removed since. */
+  holdAll(): Change | null {
+    const rooms = this.ledger.current().filter(({ isHeld }) => !isHeld).map((entry): RoomEntry => ({ ...entry, isHeld: true }))
+    return rooms.length === 0 ? null : { rooms }
+  }
+
+  endHolds(entries: RoomEntry[]): Change | null {
+    const rooms = entries.filter(({ isHeld }) => isHeld).map(({ isHeld: _, ...entry }) => entry)
+    return rooms.length === 0 ? null : { rooms }
+  }
+
+  /** An owner's device asks only for the newest room that it knows, so that ends the room's hold. */
+  #confirm(asker: string | null, room: string): Change | null {
+    return this.isHeld(room) ? this.endHolds([this.#owned(asker, room)]) : null
   }
 
   #isKnown(room: string, isStored: boolean): boolean {

@@ -10,7 +10,7 @@ import { linkOf } from './invitation.js'
 /**
  * | state | meaning |
  * |---|---|
- * | `waiting` | the pub does not answer, or has not admitted the group |
+ * | `waiting` | the pub does not answer, has not admitted the group, or waits for its owner after a restore |
  * | `syncing` | changes are on their way, or the group is moving |
  * | `saved` | the pub has the writes of all this device's tabs, and this tab has all from the pub |
  * | `full` | the pub has no space for further writes |

@@ -12,7 +12,7 @@ const where = "Works on the pub's folder or database. A running pub applies a ch
 
 export function ownerCommands(program: Command): void {
   tokenCommands(program.command('token').summary('manage the tokens that let people create groups').description(where))
-  groupCommands(program.command('group').summary('give a group to another owner, or delete it').description(where))
+  groupCommands(program.command('group').summary('reassign, release or delete a group').description(where))
 }
 
 function tokenCommands(token: Command): void {
@@ -39,6 +39,13 @@ function groupCommands(group: Command): void {
     .description("Takes the name of the group's current room, as the status page shows it.")
     .addOption(textFlag('--tickets <path>', "the pub's tickets file, for a group that is listed there"))
     .action(async (name: string, owner: string, flags: OperatorFlags) => (await actions()).reassign(name, owner, flags))
+  below(group, 'release [room]', `release ${room}`).summary('serve a restored group without its owner')
+    .description(
+      'After a start with --restored, the pub serves a group only once its owner has connected. This command ends that ' +
+        'wait, so members who were removed after the backup get in again.'
+    )
+    .addOption(flag('--all', 'release all groups'))
+    .action(async (name: string | undefined, flags: OperatorFlags) => (await actions()).release(name, flags))
   below(group, 'delete <room>', `delete ${room}`).summary("delete an owner's room for good")
     .description('Ends the group with this room, or deletes the old room of an unfinished move. Members keep their copies.')
     .action(async (name: string, flags: OperatorFlags) => (await actions()).deleteRoom(name, flags))

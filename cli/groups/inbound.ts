@@ -143,7 +143,7 @@ export class InboundConnections {
       if (!link.isMember) this.log.noteConnect(link.from)
       link.isMember = true
       this.#guests.delete(link)
-    } else if (!this.groups.rules.isRetired(name)) {
+    } else if (!this.groups.rules.isRetired(name) && !this.groups.rules.isHeld(name)) {
       this.log.noteUnknownRoom(link.from, name)
       this.groups.findTypo(name).catch((error: unknown) => this.log.noteError(error, null))
     }

@@ -67,6 +67,13 @@ export class PubLog extends BaseLog {
     this.say('warning', { why }, why)
   }
 
+  noteHolds(held: number): void {
+    if (held === 0) return
+    const why = `since a restore, ${figure(held)} of its rooms ${held === 1 ? 'waits' : 'wait'} for the owner to connect. ` +
+      '`pull-gossip token list --json` names them, and `pull-gossip group release` serves them without the owner'
+    this.say('warning', { why }, why)
+  }
+
   noteLosses(records: number): void {
     const text = `the storage lacks the last ${figure(records)} of its admissions, as after a restore: the pub stores them again`
     this.#sayRarely('restored', 'restored', { records }, text)
@@ -258,8 +265,9 @@ function proxyAdviceOn(address: string | null): string {
   return `if it is your proxy or your app's public address, add --trust-proxy ${address}, and name each proxy between it and the pub`
 }
 
-function newsOf({ owner, state, next, data }: RoomEntry): string {
+function newsOf({ owner, state, next, data, isHeld }: RoomEntry): string {
   if (state === 'ended' && data === 'released') return `of ${owner} will be deleted, because its group has ended`
   if (data !== 'kept') return `of ${owner} ${data === 'deleted' ? 'is deleted' : 'will be deleted'}`
+  if (state === 'current' && isHeld) return `waits for its owner ${owner}, since a restore`
   return state === 'current' ? `belongs to ${owner}` : `of ${owner} was ${state}, and ${next} replaces it`
 }

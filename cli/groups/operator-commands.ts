@@ -19,6 +19,7 @@ export type OperatorFlags = {
   schema?: string
   tickets?: string
   json?: boolean
+  all?: boolean
   roomsMax?: number
   roomBytesMax?: number
   dailyMax?: number
@@ -100,6 +101,18 @@ export function deleteRoom(typed: string, flags: OperatorFlags): Promise<void> {
   return change(flags, async (operator, terminal) => {
     await operator.deleteRoom(room)
     terminal.answer({ room }, () => `${room} is closed for good; the running pub deletes its data`)
+  })
+}
+
+export function release(typed: string | undefined, flags: OperatorFlags): Promise<void> {
+  if ((typed === undefined) !== (flags.all === true)) throw new Failure('give either a room, or --all.', exits.usage)
+  return change(flags, async (operator, terminal) => {
+    const released = await operator.release(typed?.trim() ?? 'all')
+    const what = released.length === 1 ? `${released[0]} is` : `${released.length} groups are`
+    terminal.answer({ released }, () => {
+      if (released.length === 0) return 'no such group waits for its owner; nothing was changed'
+      return `${what} served again, also to members who were removed after the backup`
+    })
   })
 }
 

@@ -59,6 +59,7 @@ export async function runTicketPub(flags: HostFlags, notes: readonly string[]): 
     log.announce('journal', place, `its journal is ${place}`)
     if (storage instanceof PubDatabase) storage.describeIn(log)
     log.noteStrays(groups.strays)
+    log.noteHolds(groups.rules.ledger.current().filter(({ isHeld }) => isHeld).length)
     log.noteTickets(null, await groups.countServed())
     await Promise.race([stopped, failed, followTickets(groups, log)])
   } finally {

@@ -26,9 +26,9 @@ export function Group({ groups, group, percent, store, user, show, newLink }) {
 function Notice({ groups, group, percent, show, newLink }) {
   const { id, state, error, isOwner } = group
   const isStranded = state === 'gone' || ['stranded', 'unknown'].includes(error?.cause)
-  const isStopped = isStranded || state === 'full'
+  const isStopped = isStranded || state === 'full' || error?.cause === 'restored'
   if (!isStopped && percent === undefined) return null
-  const canRenew = isOwner && !isStranded
+  const canRenew = isOwner && !isStranded && state !== 'waiting'
   const copy = async () => {
     const text = 'You get a new group with this list and this chat. The others need its link.'
     if (await ask('Continue in a copy?', text, 'Make a copy')) await groups.copy(id).then(show, tell)

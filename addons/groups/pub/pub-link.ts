@@ -14,7 +14,7 @@ import { hasBeenOwner, isRetired, noteLack, takeStanding, type GroupRow } from '
 import { BackgroundJobs, type GroupsContext } from '../context.js'
 import { tokenOf, withoutSecret } from '../options.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
-import { bringToPub } from './reupload.js'
+import { bringToPub, refusalIn } from './reupload.js'
 
 /** The pub is asked again after this time about a room that it does not serve. */
 const askAgainMs = 30_000
@@ -90,18 +90,18 @@ export class PubLink {
     return this.connection?.peer.survey() ?? unreached
   }
 
-  /** Whether the pub says that it has not admitted a room. A pub that takes no requests can only forbid it. */
+  /** Whether the pub says that it has not admitted a room, or holds it. A pub that takes no requests can only forbid it. */
   lacksAdmission(room: string): boolean {
     const { connection } = this
-    const state = connection?.answers.get(room)?.state
-    return state === 'unknown' || (state === 'unsupported' && connection?.peer.reasonOf(room) === 'forbidden')
+    const { state, isHeld = false } = connection?.answers.get(room) ?? {}
+    return isHeld || state === 'unknown' || (state === 'unsupported' && connection?.peer.reasonOf(room) === 'forbidden')
   }
 
   /** Whether the pub has said on this stream that it serves a room, and has not forbidden it since. */
   serves(room: string): boolean {
     const { connection } = this
-    const state = connection?.answers.get(room)?.state
-    return (state === 'current' || state === 'unsupported') && connection?.peer.reasonOf(room) !== 'forbidden'
+    const { state, isHeld = false } = connection?.answers.get(room) ?? {}
+    return !isHeld && (state === 'current' || state === 'unsupported') && connection?.peer.reasonOf(room) !== 'forbidden'
   }
 
   /** Forgets that the pub serves a room, and asks again. A pub that has just died still seems connected. */
@@ -146,7 +146,7 @@ export class PubLink {
       if (group.move !== null || isRetired(group)) continue
       const last = this.#outdated.has(group.room) ? undefined : connection.answers.get(group.room)
       const isForbidden = connection.peer.reasonOf(group.room) === 'forbidden'
-      const isServed = last?.state === 'current' && !isForbidden
+      const isServed = last?.state === 'current' && !last.isHeld && !isForbidden
       if (last?.wasForbidden === isForbidden && (isServed || time.now() < last.at + askAgainMs)) continue
       connection.jobs.start(`ask ${group.room}`, group.id, () => this.#ask(connection, group, isForbidden))
     }
@@ -193,13 +193,18 @@ export class PubLink {
       this.context.trace('the pub lacks', room, refusal?.cause ?? null)
       // Also after a refusal: the owner's other device may have come first.
       standing = await standingOf(requests, id, room)
+    } else if (standing.isHeld && (standing.isOwner || (hasBeenOwner(group) && !standing.hasOtherOwner))) {
+      // This device knows of no later move.
+      refusal = await refusalIn(requests.admit(group.ticket))
+      standing = await standingOf(requests, id, room)
     }
-    if (standing.state !== 'unknown') refusal = null
+    if (standing.state !== 'unknown' && !standing.isHeld) refusal = null
     if (refusal !== null && refusal.message !== answers.get(room)?.refusal?.message) this.context.report(refusal, id)
-    if (standing.state === 'current' && requests.isTokenInvalid && hasBeenOwner(group)) this.#reportToken()
+    if (standing.state === 'current' && !standing.isHeld && requests.isTokenInvalid && hasBeenOwner(group)) this.#reportToken()
     await this.record(id, room, standing)
     answers.set(room, { ...standing, refusal, wasForbidden, at: this.context.time.now() })
-    if (standing.state !== 'current' || wasForbidden) this.context.reviewAt(this.context.time.now() + askAgainMs)
+    if (standing.state !== 'current' || standing.isHeld || wasForbidden)
+      this.context.reviewAt(this.context.time.now() + askAgainMs)
   }
 
   #reportToken(): void {

@@ -50,7 +50,12 @@ export function refusalIn(request: Promise<unknown>): Promise<Error | null> {
 }
 
 /** The error of a member that waits for the owner. */
-export function notAdmitted({ id, room }: GroupRow): GossipError {
+export function notAdmitted({ id, room }: GroupRow, isHeld = false): GossipError {
+  if (isHeld) {
+    const wait = "the pub was restored from a backup, and waits for the group's owner; writes stay on this device."
+    const cure = "Ask the owner to connect or to send the new link, or ask the pub's operator to release the group."
+    return new GossipError('ERR_RIGHT', `${wait} ${cure}`, { cause: 'restored' })
+  }
   const byHand = id === room ? ", or give its ticket to the pub's operator" : ''
   const remedy = `Its owner must connect with a token${byHand}. If the owner has done so, the group may have been renewed or ` +
     'ended: ask for a new link. If neither helps, copy it into a new group.'

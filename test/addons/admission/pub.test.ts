@@ -83,7 +83,15 @@ story('bounds rooms with one spare for a move, and admissions within a day', asy
   now += 1
   await ann.admit(e.ticket)
   const quota = { roomsMax: 1, bytesMax: 32 << 20, dailyMax: 4 }
-  t.deepEqual(await pub.owners(), [{ name: 'ann', hasToken: true, quota, rooms: [e.room], replacedRooms: [], admissions: 1 }])
+  t.deepEqual(await pub.owners(), [{
+    name: 'ann',
+    hasToken: true,
+    quota,
+    rooms: [e.room],
+    replacedRooms: [],
+    heldRooms: [],
+    admissions: 1
+  }])
 })
 
 story('admits only moves, and a tenth more, when the pub has reached its own bound', async (t, town) => {
@@ -236,7 +244,7 @@ story('keeps a move final when its answer is lost, and when the storage is resto
   memory.records.splice(1, Infinity, '{"format":1}')
   t.deepEqual((await pub.owners())[0]?.rooms, [b.room], 'also behind others')
   t.match(String(town.errors.at(-1)), /ERR_JOURNAL/)
-  memory.records.push('{"format":2}')
+  memory.records.push('{"format":3}')
   t.equal(await outcomeOf(town.pub({ admissions: memory })), 'ERR_JOURNAL')
 })
 

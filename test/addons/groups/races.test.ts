@@ -142,6 +142,7 @@ story('believes no receipt at a logout while a restored pub has greeted, but not
   const bob = await world.member('bob', link)
   await bob.groups.close()
   await world.losePub(backup)
+  await world.pub.release('all')
   const { thread: pubThread, clock } = world
   world.heard = ''
   pubThread.onStep = () => {

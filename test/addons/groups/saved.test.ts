@@ -63,6 +63,7 @@ story("sends another member's lost write first when a device logs out at its sta
   const bob = await world.member('bob', link)
   await bob.groups.close()
   await world.losePub(backup)
+  await world.pub.release('all')
   await (await bob.profile.tab()).groups.erase()
   assert.deepEqual(await (await world.member('cem', link)).items(id), ['milk', 'tea'])
 })
@@ -75,6 +76,7 @@ story('keeps the copies of writer and reader when a restored pub has no space fo
   const bob = await world.member('bob', link)
   for (const { groups } of [ann, bob]) groups.on('filling', ignore)
   await world.startPub({ restored: true, quota: { bytesMax: 100_000 } }, backup)
+  await world.pub.release('all')
   await world.sleep(5_000)
   for (const tab of [ann, bob]) {
     await assert.rejects(tab.groups.erase(), unsent)
@@ -90,6 +92,7 @@ story("keeps a reader's copy when the connection ends just as a restored pub sho
   const bob = await world.member('bob', link)
   bob.profile.setOnline(false)
   await world.startPub({ restored: true, quota: { bytesMax: 10_000 } }, backup)
+  await world.pub.release('all')
   world.heard = ''
   bob.thread.onStep = () => world.heard.includes('"c":') && bob.profile.setOnline(false)
   bob.profile.setOnline(true)
@@ -107,6 +110,7 @@ story(
     const bob = await world.member('bob', link)
     bob.profile.setOnline(false)
     await world.startPub({ restored: true, quota: { bytesMax: 10_000 } }, backup)
+    await world.pub.release('all')
     world.heard = ''
     bob.thread.onStep = () => world.heard.includes('"c":') && bob.profile.setOnline(false)
     bob.profile.setOnline(true)
@@ -114,6 +118,7 @@ story(
     bob.thread.onStep = ignore
     await assert.rejects(bob.groups.erase(), unsent)
     await world.startPub({ restored: true }, backup)
+    await world.pub.release('all')
     bob.profile.setOnline(true)
     await bob.groups.ready(id)
     bob.profile.setOnline(false)
@@ -130,6 +135,7 @@ story("keeps a late member's copy when the owner has closed a revived room witho
   const next = await ann.groups.move(id)
   ann.profile.setOnline(false)
   await world.losePub(backup)
+  await world.pub.release('all')
   cem.profile.setOnline(true)
   await cem.add(id, 'late')
   await cem.groups.ready(id)

@@ -52,6 +52,11 @@ test('serves all groups when its backups run on machines with other names', asyn
   }
   const { pub, tcp } = await pubOf(t, files, '--restored')
   t.match(pub.out, /serves 2 rooms/)
+  t.match(pub.out, /2 of its rooms wait for the owner/)
+  const release = ['group', 'release', '--journal', files.journal]
+  t.notEqual((await run(release)).code, 0, 'releasing all needs the word')
+  t.match(await says(t, [...release, groups[0]?.room ?? '']), /group1-\S+ is served again/)
+  t.deepEqual(JSON.parse(await says(t, [...release, '--all', '--json'])), { released: [groups[1]?.room] })
   for (const group of groups) {
     const bob = await memberOf(t, 'bob', group, tcp)
     bob.store.counter('n').increment()

@@ -149,6 +149,27 @@ test('moves a group across two servers, and keeps the move through a restore and
   await eventually(async () => (await read<RoomsAnswer>(b.port, '/rooms')).rows.map(({ name }) => name).join() === fresh.room)
 })
 
+test('holds a group at all servers when one starts with --restored, until its owner asks for it', { skip }, async (t) => {
+  const [url, { group }] = [await newDatabase(), await newGroup()]
+  const token = await says(t, ['token', 'issue', 'ann', '--journal', url])
+  const running = await serverAt(t, url)
+  await (await requestsTo(t, running.ws, token)).admit(group.ticket)
+  const bob = await memberOf(t, 'bob', group, running.ws)
+  bob.store.counter('n').increment(3)
+  await bob.connection.ready()
+
+  const { pub } = await pubOf(t, { ...filesOf(''), journal: url }, '--restored')
+  t.match(pub.out, /1 of its rooms waits/)
+  await eventually(() => bob.rooms.pending()[0]?.reason === 'forbidden')
+  pub.signal('SIGKILL')
+  const next = await serverAt(t, url)
+  const ann = await requestsTo(t, next.ws, token)
+  t.ok((await ann.check(group.room, group.room)).isHeld, 'also at a server that starts later')
+  await ann.admit(group.ticket)
+  const cem = await memberOf(t, 'cem', group, running.ws)
+  await eventually(() => cem.store.counter('n').value === 3)
+})
+
 for (const [version, dump] of dumpsOf<PubFolder>('folder-pub')) {
   test(
     `keeps data, tokens and owners from a pub of ${version} into a database, and back`,
@@ -267,7 +288,6 @@ test('names the cause, and not the password, when it cannot use a database', { s
     [[secured], /ERR_CERTIFICATE/],
     [[url.replace(password, `1/${password}`)], /%2F/],
     [[`DATABASE_URL=${url}`], /nothing around it/],
-    [[url, '--restored'], /restored/],
     [[url, '--durable', 'batch'], /--durable/]
   ]
   for (const [more, why] of cases) {

@@ -8,6 +8,7 @@ import { lostPubStories } from './lost-pubs.js'
 import { moveStories } from './moves.js'
 import { obstacleStories } from './obstacles.js'
 import { removalStories } from './removals.js'
+import { restoreStories } from './restores.js'
 import { tabStories } from './tabs.js'
 
 export const stories = {
@@ -18,5 +19,6 @@ export const stories = {
   ...moveStories,
   ...obstacleStories,
   ...removalStories,
+  ...restoreStories,
   ...tabStories
 }
