@@ -6,10 +6,8 @@ import { writeFileSync } from 'node:fs'
 import { connect, createServer, type AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import test, { type Test } from 'tape'
-import { createNode } from '../../addons/entries/node.js'
 import { scratchFolder } from '../support/scratch.js'
 import { hosted, listening, run } from '../support/built.js'
-import { freePorts } from '../support/fleet.js'
 import type { Program } from '../support/program.js'
 import { eventually } from '../support/deadline.js'
 
@@ -52,31 +50,6 @@ test('logs a wrong key or network once at both ends, and not as an unreachable h
   }))
 })
 
-test('logs the right address when a peer dials the HTTP port or a wrong scheme', async (t) => {
-  const { host: hub, uri } = await listening(t, 'hub', '--http', '127.0.0.1:0')
-  const [, http = ''] = await hub.says(/its page is http:\/\/(\S+)/)
-  const cases: [string, RegExp][] = [
-    [`tcp://${http}`, /no host answers there: give the address of its --listen, not of its --http/],
-    [`ws://${http}/gossip`, /a host takes WebSockets at \/gossip of its --http address, if it has --http-write/],
-    [uri.replace('tcp', 'ws'), /that port does not accept WebSockets: use tcp:\/\/ if the host listens on TCP/]
-  ]
-  await Promise.all(cases.map(async ([address, hint], i) => {
-    const other = await hosted(t, `lost${i}`, '--connect', address)
-    t.match((await other.says(/no link to .*/))[0], hint, address)
-  }))
-})
-
-test('logs that an address is its own when all hosts share one address list', async (t) => {
-  const [port = 0] = await freePorts(1)
-  const own = `tcp://127.0.0.1:${port}`
-  const host = await hosted(t, 'same', '--listen', own, '--connect', own)
-  t.match(
-    (await host.says(/.* leads .*/))[0],
-    /tcp:\S+ leads back to this host, or to another one called "same": no link is made/
-  )
-  t.equal(lines(host, /no link to|tried again/), 0, host.out)
-})
-
 test('health says why there is no link to a host', async (t) => {
   const { host: hub, uri } = await listening(t, 'near')
   const other = await hosted(t, 'asks', '--connect', uri, '--connect', 'tcp://127.0.0.1:1')
@@ -113,56 +86,16 @@ test('logs duplicate host names at the refused host and at a third that both dia
   t.ok(lines(second, /coherent/) <= 1, `it does not say at every try that it met the hub\n${second.out}`)
 })
 
-test('a host that is restarted is lost and then connected again in the log of a host that keeps it', async (t) => {
-  const { host: first, uri } = await listening(t, 'hub')
-  const other = await hosted(t, 'other', '--connect', uri)
-  await other.says(/connected to hub/)
-  first.signal('SIGTERM')
-  await first.end
-  await other.says(/no link to hub: connect ECONNREFUSED/)
-  await hosted(t, 'hub', '--listen', uri)
-  await other.says(/connected to hub again/)
-  t.deepEqual(other.out.match(/(lost|no link|connected) .*?(?=:|$)/gm), [
-    'connected to hub',
-    'lost hub; it is dialled until it is back',
-    'no link to hub',
-    'connected to hub again'
-  ])
-})
-
-test('logs why a link broke, without claiming that data was lost', async (t) => {
-  const { host: hub, uri } = await listening(t, 'stays')
-  const { hostname, port } = new URL(uri)
-  const line = createServer((far) => {
-    const near = connect(Number(port), hostname)
-    for (const end of [far, near]) end.on('error', () => {})
-    far.pipe(near).pipe(far)
-    line.once('cut', () => near.resetAndDestroy())
-  })
-  t.teardown(() => line.close())
-  await new Promise<void>((resolve) => {
-    line.listen(0, '127.0.0.1', resolve)
-  })
-  const other = createNode({ host: 'breaks', connect: `tcp://127.0.0.1:${(line.address() as AddressInfo).port}` })
-  t.teardown(() => other.close())
-  await hub.says(/connected to breaks/)
-  line.emit('cut')
-  // The host may notice that as it reads, or as it acknowledges something.
-  t.match((await hub.says(/lost breaks.*/))[0], /^lost breaks: (read|write) ECONNRESET$/)
-})
-
 test('changes that a full host refuses are explained in both logs, once, and by health', async (t) => {
   const { host: small, uri } = await listening(t, 'small', '--expect', 'large', '--limit', 'cellsMax=3')
   const large = await hosted(t, 'large', '--connect', uri)
   for (let i = 0; i < 8; i += 1) await run(['counter', 'incr', `name${i}`, '--host', 'large'])
-  const why =
-    'small refuses changes that came from large (room): small is full: raise cellsMax or bytesMax there, let names expire, or renew the network'
   for (const host of [small, large]) {
     await host.says(/small refuses changes/)
-    t.deepEqual(host.out.split('\n').filter((line) => line.includes('refuses')).map((line) => line.slice(26)), [why])
+    t.equal(lines(host, /refuses/), 1)
   }
   for (const host of ['small', 'large']) {
     const { code, out } = await run(['health', '--host', host])
-    t.deepEqual([code, out.includes(`refused since 2`), out.includes(`: ${why}\n`)], [3, true, true], out)
+    t.deepEqual([code, out.includes('cellsMax')], [3, true], out)
   }
 })

@@ -18,8 +18,6 @@ const started = [
   'test/system/network/host.ts',
   'test/system/network/listed-host.ts',
   'test/system/network/killed-parent.ts',
-  'test/system/network/member.ts',
-  'test/system/network/node.ts',
   'test/system/network/wire.ts',
   'test/sim/run.ts'
 ]

@@ -1,12 +1,9 @@
 /**
- * Replicas of one service for tests: hosts of the built program that can be stopped, killed and started again, and the one address that leads to all.
+ * Replicas of one service for tests: hosts of the built program that can be stopped, killed and started again.
  */
 import { readFileSync } from 'node:fs'
-import { once } from 'node:events'
-import { connect, createServer, type AddressInfo, type Socket } from 'node:net'
 import type { Test } from 'tape'
 import { HostClient } from '../../cli/common/host-client.js'
-import type { Chance } from '../../addons/sim/chance.js'
 import { freePort } from './loopback.js'
 import { lacks, Process, until } from './processes.js'
 
@@ -24,15 +21,13 @@ export function containerOf(first = 'true'): readonly string[] {
   return ['unshare', '-mpf', '--mount-proc', '--kill-child', 'sh', '-c', script]
 }
 
-export const container = containerOf()
+const container = containerOf()
 
 /** Why no container can be made here; null if one can. */
 export const noContainer = lacks([...container, '/proc', 'true'])
 
 /** One replica, in one process after the other. */
 export class Replica {
-  /** What it wrote in the lives that are over. */
-  log = ''
   private process: Process | null = null
   private client: HostClient | null = null
 
@@ -51,7 +46,6 @@ export class Replica {
     this.client = await HostClient.find(socket === undefined ? { url: `http://127.0.0.1:${port}` } : { socket })
     await until(`${this.name} is ready`, async () => {
       if (started.result !== null) throw new Error(`${this.name} ended: ${started.text}`)
-      // The released version has no /ready.
       return this.client?.get('/stats').catch(() => null) ?? null
     })
   }
@@ -68,7 +62,6 @@ export class Replica {
     if (running === null) return null
     process.kill(this.pid, signal)
     const { code } = await running.end()
-    this.log += running.text
     this.process = null
     return code
   }
@@ -85,51 +78,6 @@ export class Replica {
 
   async count(): Promise<number> {
     return ((await this.client?.get('/counters/calls')) as { value: number }).value
-  }
-}
-
-/** The one address of all replicas: each connection leads to any of them, as with a service of Kubernetes. */
-export class Service {
-  private readonly links = new Set<readonly [Socket, Socket]>()
-  private readonly server = createServer((socket) => this.join(socket, connect(this.chance.pick(this.ports), '127.0.0.1')))
-
-  private constructor(private readonly ports: readonly number[], private readonly chance: Chance) {}
-
-  static async open(t: Test, ports: readonly number[], chance: Chance): Promise<Service> {
-    const service = new Service(ports, chance)
-    await once(service.server.listen(0, '127.0.0.1'), 'listening')
-    t.teardown(() => {
-      service.cut()
-      service.server.close()
-    })
-    return service
-  }
-
-  get uri(): string {
-    return `tcp://127.0.0.1:${(this.server.address() as AddressInfo).port}`
-  }
-
-  /** Closes all connections. Gives their number. */
-  cut(): number {
-    const { size } = this.links
-    for (const socket of [...this.links].flat()) socket.destroy()
-    return size
-  }
-
-  /** Carries nothing more over the connections that are there, and tells nobody. Gives their number. */
-  silence(): number {
-    for (const socket of [...this.links].flat()) socket.unpipe().resume()
-    return this.links.size
-  }
-
-  private join(...link: [Socket, Socket]): void {
-    this.links.add(link)
-    for (const [one, two] of [link, [link[1], link[0]]] as const) {
-      one.on('error', () => {}).on('close', () => {
-        this.links.delete(link)
-        two.destroy()
-      }).pipe(two)
-    }
   }
 }
 

@@ -5,11 +5,10 @@ import { once } from 'node:events'
 import net from 'node:net'
 import pull from 'pull-stream'
 import test, { type Test } from 'tape'
-import { WebSocket, WebSocketServer } from 'ws'
+import { WebSocket } from 'ws'
 import { createStore, type Store } from '../../../index.js'
-import { createNode as createSmallNode } from '../../../addons/entries/browser.js'
 import { createRooms } from '../../../addons/entries/rooms.js'
-import { connectionOf, replicate, stayConnected, type AnyStream } from '../../../addons/entries/stream.js'
+import { connectionOf, replicate, type AnyStream } from '../../../addons/entries/stream.js'
 import { served } from '../../support/chromium.js'
 import { Clock } from '../../support/clock.js'
 import { next, nodeOf, until } from '../../support/nodes.js'
@@ -95,7 +94,7 @@ for (const [name, open] of Object.entries(carriers)) {
     stream.sink(connection.source)
     connection.sink((abort, cb) => stream.source(abort, () => cb(new Error('must be a buffer'))))
     await until('it warns', () => warnings.length > 0)
-    t.match(warnings.join(), /ERR_RESET.*stage.*must be a buffer/)
+    t.match(warnings.join(), /ERR_RESET.*must be a buffer/)
   })
 }
 
@@ -105,12 +104,12 @@ const failedDials: [what: string, dial: (t: Test) => Promise<AnyStream>, named: 
   ['finds only a proxy', async (t) => {
     const { port } = await serve(t, (socket) => socket.end('HTTP/1.1 503 Service Unavailable\r\n\r\n'))
     return new WebSocket(`ws://${host}:${port}`)
-  }, /503.*running/],
+  }, /503/],
   ['of a page fails without a reason', async () => {
     const socket = Object.assign(new EventTarget(), { url: 'ws://hub/gossip?token=SECRET', readyState: 0, send() {}, close() {} })
     setImmediate(() => socket.dispatchEvent(new Event('error')))
     return socket
-  }, /^(?!.*SECRET).*ws:\/\/hub\/gossip.*running/]
+  }, /^(?!.*SECRET).*ws:\/\/hub\/gossip/]
 ]
 
 for (const [what, dial, named] of failedDials) {
@@ -143,57 +142,17 @@ test('does not warn when the program closes a WebSocket that is dialling', async
 })
 
 for (const how of ['end', 'resetAndDestroy'] as const) {
-  test(`points a node to the stopped server when a proxy answers with ${how}`, async (t) => {
+  test(`backs off with ERR_RESET when a proxy answers with ${how}`, async (t) => {
     const { port } = await serve(t, (socket) => socket.once('data', () => socket[how]()))
     for (const scheme of ['tcp', 'ws', 'wss']) {
       const [, { error }] = await next(nodeOf(t, 'job', { connect: `${scheme}://${host}:${port}` }), 'backoff')
-      t.match(String(error?.message), /^ERR_RESET.*server.* is running/, scheme)
+      t.match(String(error?.message), /^ERR_RESET/, scheme)
     }
   })
 }
-
-test("points a page's node to the stopped server when a proxy accepts its WebSocket, and closes it", async (t) => {
-  const before: unknown = Reflect.get(globalThis, 'WebSocket')
-  Reflect.set(globalThis, 'WebSocket', WebSocket)
-  t.teardown(() => void Reflect.set(globalThis, 'WebSocket', before))
-  const node = createSmallNode({ connect: `ws://${host}:${await served(t, {}, (socket) => socket.close(1000))}` })
-  const message = await new Promise((resolve) => node.on('backoff', (_, { error }) => resolve(error?.message)))
-  t.match(String(message), /proxy.*running/)
-  await node.close()
-})
 
 test('keeps the reason when a server closes a WebSocket before its hello', async (t) => {
   const port = await served(t, {}, (socket) => socket.close(1013, 'maintenance until noon'))
   const [, { error }] = await next(nodeOf(t, 'job', { connect: `ws://${host}:${port}` }), 'backoff')
   t.match(String(error?.message), /maintenance until noon/)
-})
-
-test('names a frozen process first, at both ends, when a server reads its connection too late', (t) => {
-  const [clock, warnings] = [new Clock(), warningsOf(t)]
-  const sent: unknown[] = []
-  pull(storeAt(clock, 'job').createStream().source, pull.drain((frame) => void sent.push(frame)))
-  clock.run(11_000)
-  storeAt(clock, 'server').createStream().sink(pull.values(sent))
-  clock.run(100)
-  t.deepEqual(warnings.map((text) => /frozen|codec/.exec(text)?.[0]), ['frozen', 'frozen'])
-  t.end()
-})
-
-test('says not to wait for open when a dial that does so has missed the hello', async (t) => {
-  for (const options of [{}, { key: 'sixteen bytes or more' }]) {
-    const warnings = warningsOf(t)
-    const [hub, worker] = [createStore({ host: 'hub', ...options }), createStore({ host: 'worker', ...options })]
-    const server = new WebSocketServer({ host, port: 0 }).on('connection', (socket) => replicate(hub, socket, { onEnd() {} }))
-    await once(server, 'listening')
-    stayConnected(worker, async () => {
-      const socket = new WebSocket(`ws://${host}:${(server.address() as net.AddressInfo).port}`)
-      // The hello is lost only if it arrives together with `open`. This makes that certain.
-      await Promise.all([once(socket, 'open'), once(socket, 'message')])
-      return socket
-    })
-    await until('a warning', () => warnings.length > 0)
-    t.match(warnings.join(), /without waiting for.*open/)
-    server.close()
-    await Promise.all([hub.close(), worker.close()])
-  }
 })

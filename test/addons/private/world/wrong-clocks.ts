@@ -18,18 +18,14 @@ export type Setting = {
   offsets: readonly number[]
   /** Begins each name. */
   prefix?: string
-  /** Called after the last write, before the devices meet. */
-  finish?: () => Promise<void>
 }
 
 /** Plays one history for each seed, and returns the first faults. */
 export async function clockFaults(seeds: readonly number[], settingOf: (seed: number) => Promise<Setting>): Promise<string[]> {
   const faults: string[] = []
   for (const seed of seeds) {
-    const setting = await settingOf(seed)
-    const history = new ClockHistory(setting)
+    const history = new ClockHistory(await settingOf(seed))
     await history.play()
-    await setting.finish?.()
     await history.check()
     faults.push(...history.faults.map((fault) => `seed ${seed}: ${fault}`))
   }
