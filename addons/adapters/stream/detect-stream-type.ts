@@ -45,6 +45,8 @@ export type Recognized = {
   isCapped?: boolean
   /** Whether the connection yields bytes and coded errors, and splits large writes by itself. */
   isBytes?: boolean
+  /** Whether this is one of the carriers by which web pages connect. */
+  isPublic?: boolean
 }
 
 /** The largest message that all browsers carry over a data channel. */
@@ -89,18 +91,22 @@ function match(carrier: unknown, channel: string | null, bytesMax?: number): Rec
   if (has(carrier, 'read', 'write', 'on', 'destroy', 'cork')) return prepareDuplex(carrier as unknown as Stream)
   if (isPort(carrier)) return { take: () => new ReusableLine((line) => portWire(carrier as never, line)) }
   if (has(carrier, 'send', 'close', 'on') && Array.isArray(carrier['writeBuffer'])) {
-    return { take: driven(engineSocket), messageBytesMax: limits.batchBytes }
+    return { take: driven(engineSocket), messageBytesMax: limits.batchBytes, isPublic: true }
   }
   if (!has(carrier, 'send', 'close', 'addEventListener')) return null
   if ('writableNeedsDrain' in carrier) return { take: driven(libp2p) }
   if (typeof readyState === 'number') {
-    return { take: () => (readyState > 1 ? closed() : ofWebSocket(carrier as unknown as WebSocketLike, bytesMax)), isBytes: true }
+    return {
+      take: () => (readyState > 1 ? closed() : ofWebSocket(carrier as unknown as WebSocketLike, bytesMax)),
+      isBytes: true,
+      isPublic: true
+    }
   }
   if (typeof readyState !== 'string') return null
   if (carrier['ordered'] === false || isLimit(carrier['maxRetransmits']) || isLimit(carrier['maxPacketLifeTime'])) {
     throw misuse('the data channel may lose or reorder messages: create it without ordered, maxRetransmits and maxPacketLifeTime')
   }
-  return { take: driven(dataChannel), messageBytesMax: channelBytesMax }
+  return { take: driven(dataChannel), messageBytesMax: channelBytesMax, isPublic: true }
 }
 
 function prepareDuplex(duplex: Stream): Recognized {
@@ -116,7 +122,7 @@ function prepareDuplex(duplex: Stream): Recognized {
     return canGetMux(duplex) ? untilMux(duplex, handover) : ofSocket(duplex)
   }
   // simple-peer hands each write to its data channel as one message.
-  return has(duplex, 'signal', 'send') ? { take, messageBytesMax: channelBytesMax } : { take }
+  return has(duplex, 'signal', 'send') ? { take, messageBytesMax: channelBytesMax, isPublic: true } : { take }
 }
 
 function isPort(carrier: unknown): boolean {

@@ -3,7 +3,6 @@
  */
 import type { Core } from '../../../lib/host/core/core.js'
 import type { CloseReason, Link } from '../../dial/link.js'
-import type { Access } from '../../../lib/protocol/sync/access/access.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'
 import { digestOfUser } from '../../../lib/protocol/wire/user-digest.js'
 import type { Connection } from '../../../lib/transport/connection.js'
@@ -60,7 +59,8 @@ export class OpenLinks {
       id: connection.user ?? link.uri ?? link.address,
       host: connection.host ?? null,
       user: connection.user === undefined ? undefined : digestOfUser(connection.user),
-      ...this.#accessOf(connection),
+      isPublic: connection.isPublic,
+      isPage: connection.origin !== undefined,
       expected: false,
       send: true,
       receive: true,
@@ -97,12 +97,6 @@ export class OpenLinks {
   /** Destroys all connections immediately. */
   destroy(): void {
     for (const { connection } of this.#all.values()) connection.destroy()
-  }
-
-  /** Where web pages can connect, only a key shows that a peer is none. */
-  #accessOf({ isPublic = false, origin }: Connection): Pick<Access, 'isPublic' | 'isPage'> {
-    const isPage = origin !== undefined
-    return { isPage, isPublic: isPage || (isPublic && this.core.replica.accessControl.handshake === null) }
   }
 
   #remove(link: Link): void {

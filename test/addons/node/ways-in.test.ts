@@ -8,8 +8,9 @@ import { WebSocket, WebSocketServer } from 'ws'
 import { createStore, link, type Authorize, type Rights, type Store } from '../../../index.js'
 import { createClient, type Client } from '../../../addons/entries/client.js'
 import { memory, type GossipNode } from '../../../addons/entries/node.js'
-import { createRooms } from '../../../addons/entries/rooms.js'
+import { createRooms, type Rooms } from '../../../addons/entries/rooms.js'
 import { replicate } from '../../../addons/entries/stream.js'
+import { connect, createServer } from '../../../addons/entries/tcp.js'
 import { endpointsOf, type EndpointFlags } from '../../../cli/host/endpoint-flags.js'
 import { ServedNode } from '../../../cli/host/endpoints.js'
 import { Clock } from '../../support/clock.js'
@@ -62,28 +63,52 @@ function clientVisit(t: Test, hub: Store, connect: string): Visit {
   return { hub, visitor, isRefused: () => isRefused }
 }
 
-async function siteOf(t: Test, authorize: Authorize): Promise<[hub: Store, address: string]> {
-  const site = nodeOf(t, 'hub', { listen: 'ws://127.0.0.1:0', authorize }).on('refused', ignore).on('disconnect', ignore)
+async function siteOf(t: Test, authorize: Authorize, scheme = 'ws'): Promise<[hub: Store, address: string]> {
+  const site = nodeOf(t, 'hub', { listen: `${scheme}://127.0.0.1:0`, authorize }).on('refused', ignore).on('disconnect', ignore)
   const [address] = await next(site, 'listening')
   return [filled(site.store), address]
 }
 
 /** Returns a store that visits as a browser does. */
 function pageAt(t: Test, address: string, host: string): Store {
-  const store = closed(t, createStore({ host })).on('refused', ignore)
+  const store = closed(t, createStore({ host, authorize: trusting })).on('refused', ignore)
   replicate(store, new WebSocket(address, { origin: 'http://localhost' }), { onEnd: ignore })
   return store
 }
 
-async function roomAt(t: Test, authorize: Authorize, isForClients: boolean): Promise<[hub: Store, address: string]> {
-  const rooms = closed(t, await createRooms({ host: 'hub', journal: scratchFolder(), options: () => ({ authorize }) }))
-  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 }).on('connection', (socket) => {
-    if (isForClients) void rooms.accept('club', socket)
-    else replicate(rooms, socket, { allow: true, onEnd: ignore })
-  })
+async function roomsOf(t: Test, host: string, authorize: Authorize): Promise<Rooms> {
+  return closed(t, await createRooms({ host, journal: scratchFolder(), options: () => ({ authorize }) }))
+}
+
+/** Returns the address of a server that passes each WebSocket to `accept`. */
+async function webSocketsAt(t: Test, accept: (socket: WebSocket) => void): Promise<string> {
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 }).on('connection', accept)
   t.teardown(() => server.close())
   await once(server, 'listening')
-  return [filled(await rooms.open('club')), `ws://127.0.0.1:${(server.address() as AddressInfo).port}`]
+  return `ws://127.0.0.1:${(server.address() as AddressInfo).port}`
+}
+
+/** A visitor trusts its hub, so that only the hub's rights decide. */
+const trusting: Authorize = () => ({ server: true })
+
+/** A store or rooms, with the options of its stream. */
+type End = [host: Store | Rooms, options: object]
+
+function over([host, options]: End, carrier: Parameters<typeof replicate>[1]): void {
+  replicate(host as Store, carrier, { ...options, onEnd: ignore })
+}
+
+const carriers: Record<string, (t: Test, hub: End, visitor: End) => Promise<void>> = {
+  async TCP(t, hub, visitor) {
+    const server = createServer((socket) => over(hub, socket)).listen(0, '127.0.0.1')
+    t.teardown(() => void server.close())
+    over(visitor, connect(server.address()?.port ?? 0, '127.0.0.1'))
+  },
+  'a WebSocket': async (t, hub, visitor) => over(visitor, new WebSocket(await webSocketsAt(t, (socket) => over(hub, socket)))),
+  async 'a piped stream'(_, hub, visitor) {
+    const streamOf = ([host, options]: End) => (host as Store).createStream({ ...options, onEnd: ignore })
+    join(streamOf(hub), streamOf(visitor))
+  }
 }
 
 function nodeVisit(t: Test, authorize: Authorize): Visit {
@@ -93,31 +118,45 @@ function nodeVisit(t: Test, authorize: Authorize): Visit {
   return storeVisit(filled(hub.store), node.store, node)
 }
 
+/** A client has no other carrier than a WebSocket. */
 const clients: Record<string, Way> = {
   'a client': async (t, authorize) => clientVisit(t, ...await siteOf(t, authorize)),
-  'a client of a room': async (t, authorize) => clientVisit(t, ...await roomAt(t, authorize, true))
+  'a client of a room': async (t, authorize) => {
+    const rooms = await roomsOf(t, 'hub', authorize)
+    return clientVisit(t, filled(await rooms.open('club')), await webSocketsAt(t, (socket) => rooms.accept('club', socket)))
+  }
 }
 
 const stores: Record<string, Way> = {
+  ...Object.fromEntries(
+    Object.entries(carriers).flatMap(([carrier, carry]): [string, Way][] => [
+      [`a store on ${carrier}`, async (t, authorize) => {
+        const hub = filled(closed(t, createStore({ host: 'hub', authorize })))
+        const visitor = closed(t, createStore({ host: 'visitor', authorize: trusting }))
+        await carry(t, [hub, {}], [visitor, {}])
+        return storeVisit(hub, visitor)
+      }],
+      [`a room on ${carrier}`, async (t, authorize) => {
+        const [hub, visitor] = await Promise.all([roomsOf(t, 'hub', authorize), roomsOf(t, 'visitor', trusting)])
+        const visit = storeVisit(filled(await hub.open('club')), await visitor.open('club'))
+        await carry(t, [hub, { allow: true }], [visitor, { want: true }])
+        return visit
+      }]
+    ])
+  ),
+  ...Object.fromEntries([['TCP', 'tcp'], ['a WebSocket', 'ws']].map(([carrier, scheme]): [string, Way] => [
+    `a node on ${carrier}`,
+    async (t, authorize) => {
+      const [hub, connect] = await siteOf(t, authorize, scheme)
+      const node = nodeOf(t, 'visitor', { connect, authorize: trusting })
+      for (const event of ['disconnect', 'backoff', 'refused'] as const) node.on(event, ignore)
+      return storeVisit(hub, node.store, node)
+    }
+  ])),
+  'a node in memory': async (t, authorize) => nodeVisit(t, authorize),
   'a page with a store': async (t, authorize) => {
     const [hub, address] = await siteOf(t, authorize)
     return storeVisit(hub, pageAt(t, address, 'visitor'))
-  },
-  'a node on a WebSocket': async (t, authorize) => {
-    const [hub, connect] = await siteOf(t, authorize)
-    const node = nodeOf(t, 'visitor', { connect, authorize: () => ({ server: true }) }).on('disconnect', ignore).on(
-      'backoff',
-      ignore
-    ).on('refused', ignore)
-    return storeVisit(hub, node.store, node)
-  },
-  'a node in memory': async (t, authorize) => nodeVisit(t, authorize),
-  'a page with rooms': async (t, authorize) => {
-    const [hub, address] = await roomAt(t, authorize, false)
-    const rooms = closed(t, await createRooms({ host: 'visitor', journal: scratchFolder() }))
-    const store = await rooms.open('club')
-    rooms.connect(address).status.subscribe(ignore)
-    return storeVisit(hub, store)
   },
   'a store behind a relay': async (t, authorize) => {
     const [hub, address] = await siteOf(t, authorize)
@@ -207,13 +246,21 @@ for (const [name, way] of Object.entries({ ...clients, ...stores })) {
     if (name in clients) await visitor.ready()
     t.deepEqual(hidden.map(({ value }) => value), [undefined, undefined])
   })
+
+  testTogether(`shares the names of servers with ${name} when its rights say server`, async (t) => {
+    const visit = await arrive(t, way, { server: true })
+    const key = registerOf(visit.visitor, '_server/key')
+    key.subscribe(ignore)
+    await eventually(() => key.value === 'text')
+    t.deepEqual(await outcomeOf(visit, write('_server/new', 'text')), [false, true])
+  })
 }
 
 for (const [name, way] of Object.entries(stores)) {
   testTogether(`takes from ${name} only the changes of the hosts that it may relay`, async (t) => {
     for (const [host, expected] of [['stranger', [true, false]], ['friend', [false, true]]] as const) {
       const visit = await arrive(t, way, { relay: ['visitor', 'friend'] })
-      const other = closed(t, createStore({ host, net: name.endsWith('rooms') ? 'club' : undefined }))
+      const other = closed(t, createStore({ host, net: name.startsWith('a room') ? 'club' : undefined }))
       other.counter('votes').increment()
       t.deepEqual(await outcomeOf(visit, (visitor) => link(other, visitor as Store)), expected, host)
     }
@@ -223,6 +270,14 @@ for (const [name, way] of Object.entries(stores)) {
     const rights: Rights = { write: ({ amount = 0, action }) => Math.abs(amount) <= 1 && action !== 'remove', sets: true }
     const acts: Act[] = [(store) => (store as Store).counter('votes').reset(), (store) => (store as Store).set('tags').clear()]
     for (const act of acts) t.deepEqual(await outcomeOf(await arrive(t, way, rights), act), [true, false])
+  })
+}
+
+for (const [name, way] of Object.entries(stores).filter(([one]) => /WebSocket|room|page/.test(one))) {
+  testTogether(`hides the names of servers from ${name} when authorize returns true, because it may be a page`, async (t) => {
+    const visit = await arrive(t, way, true)
+    t.equal(registerOf(visit.visitor, '_server/key').value, undefined)
+    t.deepEqual(await outcomeOf(visit, write('_server/new', 'text')), [true, false])
   })
 }
 
