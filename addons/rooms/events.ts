@@ -20,8 +20,18 @@ import type { Warnings } from './warnings.js'
  * | `failed` | one end cannot load the room, or its session failed |
  * | `forbidden` | the peer's `allow` refuses the room |
  * | `limit` | the room is over the peer's `wantsMax`, `allWantsMax`, `createdMax` or `roomsMax` |
+ * | `disconnected` | a stream with `whole` has ended, and no other such stream wants the room |
  */
-export type PendingReason = 'comparing' | 'due' | 'syncing' | 'busy' | 'unfinished' | 'failed' | 'forbidden' | 'limit'
+export type PendingReason =
+  | 'comparing'
+  | 'due'
+  | 'syncing'
+  | 'busy'
+  | 'unfinished'
+  | 'failed'
+  | 'forbidden'
+  | 'limit'
+  | 'disconnected'
 
 /** A wanted room that is not in sync with a stream's peer. */
 export type PendingRoom = {
@@ -31,6 +41,11 @@ export type PendingRoom = {
   reason: PendingReason
   /** Set if the reason is `failed` or `unfinished`, and this host knows why. */
   error: SessionError | null
+}
+
+/** @internal */
+export function disconnected(name: string, stream: string | null): PendingRoom {
+  return { name, stream, reason: 'disconnected', error: null }
 }
 
 /** The events of rooms. In every listener, `this` is the rooms. */

@@ -67,7 +67,8 @@ export type RoomsStreamOptions = {
   want?: RoomRule | undefined
   /**
    * Whether a wanted room stays pending until the peer holds all its changes, also those that rights
-   * or follows keep from the peer. Set it before you drop rooms because the peer has them.
+   * or follows keep from the peer. The room is pending again once the stream has ended.
+   * Set it before you drop rooms because the peer has them.
    */
   whole?: boolean | undefined
   /**

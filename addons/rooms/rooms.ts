@@ -281,9 +281,12 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     this.clients?.relay(name)
   }
 
-  /** The wanted rooms that are not in sync with a connected peer yet, each with the reason. */
+  /**
+   * The wanted rooms that are not in sync with a connected peer yet, each with the reason. The rooms
+   * of a stream with `whole` are listed after its end too.
+   */
   pending(): PendingRoom[] {
-    return [...this.streams.open].flatMap((stream) => stream.pending())
+    return this.streams.pending()
   }
 
   statistics(): RoomsStatistics {

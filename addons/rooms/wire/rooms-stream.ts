@@ -12,7 +12,7 @@ import { ignore, type Abort, type Duplex, type Source } from '../../../lib/base/
 import { alarmOf, type Alarm } from '../../../lib/base/time.js'
 import { trace } from '../../common/trace.js'
 import { FrameDuplex } from '../../../lib/host/stream/frame-duplex.js'
-import type { PendingRoom } from '../events.js'
+import { disconnected, type PendingRoom } from '../events.js'
 import type { StreamContext } from './context.js'
 import { Link, type LinkOptions } from './link.js'
 import { traceOf, type Message, type RoomsFrame } from './messages.js'
@@ -106,8 +106,13 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     }
   }
 
-  /** The wanted rooms that are not in sync with the peer yet, each with the reason. */
-  readonly pending = (): PendingRoom[] => this.link.wanting?.pending() ?? []
+  /** The wanted rooms that are not in sync with the peer yet, each with the reason. With `whole`, all are after the stream's end. */
+  readonly pending = (): PendingRoom[] => {
+    const { id, isWhole, wanting } = this.link
+    if (wanting === null) return []
+    if (!this.isOver || !isWhole) return wanting.pending()
+    return this.context.loader.names().filter(wanting.wants).map((name) => disconnected(name, id))
+  }
 
   /** @internal When the last sign of life arrived. */
   get heardAt(): number {

@@ -11,6 +11,7 @@ import { ignore } from '../../../lib/base/pull.js'
 import { sha256 } from '../../../lib/base/sha256.js'
 import type { PeerSurvey } from '../../../lib/host/waits/first-sync.js'
 import { hexOf } from '../../../lib/host/core/random-ids.js'
+import { disconnected, type PendingRoom } from '../events.js'
 import type { RoomRule, RoomsStreamOptions } from '../options.js'
 import type { RoomCache } from '../room-cache.js'
 import type { RoomContext } from '../room.js'
@@ -41,6 +42,10 @@ export class Streams {
   readonly #expected = new Map<string, ExpectedPeers>()
   /** The rooms whose clients wait for the peers' data. Nothing holds them yet. */
   readonly #fetching = new Set<{ name: string }>()
+  /** The rooms that ended streams with `whole` have wanted, each with its stream's `id`. */
+  readonly #cutOff = new Map<string, string | null>()
+  /** The last of those streams. It stands for the rooms that are created after its end. */
+  #lastWhole: { id: string | null; wants: (name: string) => boolean } | null = null
   #isClosing = false
   readonly #context: StreamContext
   /** The streams that have a direction left. */
@@ -104,6 +109,14 @@ export class Streams {
     return stream
   }
 
+  /** A caller may drop a room that is not listed. So a stream with `whole` must not take its rooms off the list by ending. */
+  pending(): PendingRoom[] {
+    const open = [...this.open]
+    const whole = open.flatMap(({ link }) => (link.isWhole ? link.wanting ?? [] : []))
+    const cutOff = [...this.#cutOff].filter(([name]) => !whole.some(({ wants }) => wants(name)))
+    return [...open.flatMap((stream) => stream.pending()), ...cutOff.map(([name, id]) => disconnected(name, id))]
+  }
+
   /** Lets the loaded rooms expect a peer, until it is gone. */
   expect(contact: Contact): void {
     this.#contacts.add(contact)
@@ -150,6 +163,7 @@ export class Streams {
 
   /** A room has stored changes. */
   changed(name: string): void {
+    this.#reviewCutOff(name)
     this.#context.watchers.tell(name)
     for (const end of this.#wanting) end.news(name)
     if (this.#expected.get(name)?.isBlank === true) this.reviewPeers(name)
@@ -158,6 +172,7 @@ export class Streams {
   /** A room may have been created or removed. */
   listed(name: string): void {
     for (const end of this.#wanting) end.list.consider(name)
+    this.#reviewCutOff(name)
   }
 
   /**
@@ -214,6 +229,13 @@ export class Streams {
     })
   }
 
+  #reviewCutOff(name: string): void {
+    const last = this.#lastWhole
+    if (last === null) return
+    if (!this.#context.loader.has(name)) this.#cutOff.delete(name)
+    else if (last.wants(name)) this.#cutOff.set(name, last.id)
+  }
+
   #tellRooms(contacts: Iterable<Contact>, name: string | undefined): void {
     if (name !== undefined) return this.#expected.get(name)?.review(contacts, this.#isClosing)
     for (const peers of this.#expected.values()) peers.review(contacts, this.#isClosing)
@@ -232,8 +254,13 @@ export class Streams {
 
   #ended(stream: RoomsStream, { onEnd }: RoomsStreamOptions, error: Error | null): void {
     this.open.delete(stream)
-    if (error !== null && stream.link.wanting !== null) this.noteFailure(error, stream.link.id)
-    if (stream.link.wanting !== null) this.#wanting.delete(stream.link.wanting)
+    const { id, isWhole, wanting } = stream.link
+    if (isWhole && wanting !== null) {
+      this.#lastWhole = { id, wants: wanting.wants }
+      for (const { name } of stream.pending()) this.#cutOff.set(name, id)
+    }
+    if (error !== null && wanting !== null) this.noteFailure(error, id)
+    if (wanting !== null) this.#wanting.delete(wanting)
     try {
       if (onEnd !== undefined) onEnd(error)
       else if (error !== null && !isOwnAbort(error, stream.sourceEnd)) this.#reportUnwatched(error)

@@ -16,7 +16,7 @@ const longPauseMsMax = 600_000
 /** A room counts as stalled once it has made no progress for this time. */
 export const stallMs = 10_000
 
-export type StallReason = Exclude<PendingReason, 'comparing' | 'due' | 'syncing'>
+export type StallReason = Exclude<PendingReason, 'comparing' | 'due' | 'syncing' | 'disconnected'>
 
 export class SyncTask implements Due {
   /** When the next session is due, while the task is in a queue. */

@@ -61,7 +61,7 @@ export class WantingEnd {
   constructor(
     private readonly context: StreamContext,
     private readonly carrier: WantingCarrier,
-    wants: (name: string) => boolean
+    readonly wants: (name: string) => boolean
   ) {
     this.#slots = new SessionSlots(context, carrier.outbox)
     this.parkedSessions = new ParkedSessions(context.cache, this)

@@ -228,3 +228,25 @@ test('delivers the events of a bus once and in order, also those that came while
   await world.run(second)
   t.deepEqual(heard, [1, 2, 3, 4])
 })
+
+test('keeps the rooms of a stream with whole pending when it ends, until another has brought them to the peer', async (t) => {
+  const world = new World()
+  const [phone, pub] = [await world.start('phone'), await world.start('pub')]
+  const write = async (name: string): Promise<void> => {
+    const room = await world.wait(phone.rooms.open(name))
+    room.register('monday').write('rain')
+    await world.wait(room.close())
+  }
+  const connect = (want: (name: string) => boolean) => world.connect(phone, pub, { client: { want, whole: true } })
+  for (const name of ['diary', 'notes', 'secret']) await write(name)
+  connect((name) => name === 'notes').cut()
+  connect((name) => name.startsWith('diary')).cut()
+  await world.run(second)
+  await write('diary 2')
+  t.deepEqual(pendingOf(phone), ['diary 2 disconnected', 'diary disconnected', 'notes disconnected'])
+  connect((name) => name.startsWith('diary'))
+  await world.run(minute)
+  t.deepEqual([pendingOf(phone), pub.rooms.names().sort()], [['notes disconnected'], ['diary', 'diary 2']])
+  await world.wait(phone.rooms.drop('notes'))
+  t.deepEqual(pendingOf(phone), [])
+})
