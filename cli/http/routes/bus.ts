@@ -188,7 +188,7 @@ async function acknowledged({ bus }: BusBuffer, timeoutMs: number): Promise<true
     await bus.settled({ timeoutMs })
     return true
   } catch (error) {
-    if (isGossipError(error) && error.code === 'ERR_TIMEOUT') {
+    if (isGossipError(error) && (error.code === 'ERR_TIMEOUT' || error.code === 'ERR_RIGHT')) {
       return reasonIn(error).replace(` ${keptNote}`, '')
     }
     if (isGossipError(error) && error.code === 'ERR_UNSENT')

@@ -95,11 +95,11 @@ test('waits for a page in settled until the site holds a name of servers', async
   t.deepEqual(await site.store.settled(), ['server'])
 })
 
-test('names the peers that cannot confirm when settled times out', async (t) => {
+test('rejects settled, and names the peer, when a name of servers is kept from the only one', async (t) => {
   const [site] = await pairOf(t, { server: false })
   site.store.counter('_server/hits').increment()
-  const error = await site.store.settled({ timeoutMs: 1 }).catch((error: unknown) => error)
-  t.match(String(error), /ERR_TIMEOUT.*"guest" cannot confirm.*read all names/)
+  const error = await site.store.settled().catch((error: unknown) => error)
+  t.match(String(error), /ERR_RIGHT.*hides a write.*"guest"/)
 })
 
 test('sends the names of servers by WebSocket when authorize grants the right', async (t) => {

@@ -312,7 +312,10 @@ export class Backlog {
   /** Whether a change is to be sent to the peer. If only its expiry prevents that, `WithheldChanges` notes the peer. */
   lacks(change: Change): boolean {
     const { session, session: { replica: { dropQueue, clockSetback } } } = this
-    return !dropQueue.has(change) && whySkipped(session, change) === null && !clockSetback.withheld.withhold(session, change)
+    if (dropQueue.has(change)) return false
+    const why = whySkipped(session, change)
+    if (why === 'forbidden') session.obstacles.noteHidden(change)
+    return why === null && !clockSetback.withheld.withhold(session, change)
   }
 
   /**

@@ -63,7 +63,7 @@ type Setup = { ours?: Partial<StoreOptions>; theirs?: Partial<StoreOptions>; nea
 const setups: [obstacle: string, Setup, RegExp][] = [
   ['sendOff', { near: { send: false } }, /"b".*send: false/],
   ['receiveOff', { far: { receive: false } }, /"b".*receive: false/],
-  ['forbidden', { ours: { authorize: () => ({ read: () => false }) } }, /"b".*read all names/]
+  ['forbidden', { ours: { authorize: () => ({ read: () => false }) } }, /ERR_RIGHT.*hides a write.*"b"/]
 ]
 
 for (const [obstacle, { ours, theirs, near, far }, text] of setups) {

@@ -3,7 +3,7 @@
  */
 import { setTimeout } from 'node:timers/promises'
 import test from 'tape'
-import { createStore, link, type Store, type StoreOptions } from '../../../../index.js'
+import { createStore, link, type Store, type StoreOptions, type StreamOptions } from '../../../../index.js'
 import { Chance } from '../../../../addons/sim/chance.js'
 import { Shelf } from '../../../../addons/sim/journal.js'
 import { ann, bob, hostOf } from '../../../addons/signed/hosts.js'
@@ -252,4 +252,88 @@ test('waits again when a peer that has confirmed an earlier life stops following
   b.me.block(ann.id)
   clock.run(1_000)
   t.equal(await msUntil(clock, a.settled({ peers: 1 }), 100), 100)
+})
+
+/** A hub whose visitor may read the names that `isPublic` accepts. */
+function hubWithVisitor(
+  clock: Clock,
+  isPublic = (name: string): boolean => name.startsWith('public/'),
+  visitorOptions: StreamOptions = {}
+): { hub: Store; visitor: Store } {
+  const hub = storeAt(clock, 'hub', {
+    authorize: ({ host }) => host !== 'visitor' || { read: ({ name }) => isPublic(name), write: false }
+  })
+  const visitor = storeAt(clock, 'visitor')
+  join(hub.createStream(), visitor.createStream(visitorOptions))
+  clock.run(1_000)
+  return { hub, visitor }
+}
+
+/** Resolves with the hosts that have confirmed within this time, the code of the rejection, or 'waits'. */
+async function outcomeOf(clock: Clock, call: Promise<string[]>, ms = 1_000): Promise<string | null> {
+  const outcome = call.then(String, codeOf)
+  clock.run(ms)
+  await runPromises()
+  return Promise.race([outcome, Promise.resolve('waits')])
+}
+
+for (const send of [true, false]) {
+  test(`resolves when a filtered peer has the overwritten values, and its stream has send: ${send}`, async (t) => {
+    const clock = new Clock()
+    const { hub, visitor } = hubWithVisitor(clock, undefined, { send })
+    const calls = [1, 2, 3].map((n) => {
+      hub.register('public/news').write('draft')
+      hub.register('public/news').write(n)
+      return hub.settled().then((hosts) => [...hosts, `${visitor.register('public/news').value}`])
+    })
+    t.equal(
+      await outcomeOf(clock, Promise.all(calls).then((all) => all.flat()), send ? 10 : 20_000),
+      'visitor,3,visitor,3,visitor,3'
+    )
+  })
+}
+
+test('rejects every call when a write is hidden from the only peer, until that peer may read it', async (t) => {
+  const clock = new Clock()
+  let isOpen = false
+  const { hub, visitor } = hubWithVisitor(clock, (name) => isOpen || name.startsWith('public/'))
+  for (const name of ['private/note', 'public/news', 'public/news']) hub.register(name).write('hello')
+  t.deepEqual(await Promise.all([hub.settled(), hub.settled({ peers: 1 })].map((one) => outcomeOf(clock, one))), [
+    'ERR_RIGHT',
+    'ERR_RIGHT'
+  ])
+  hub.reauthorize()
+  t.equal(await outcomeOf(clock, hub.settled()), 'ERR_RIGHT', 'the same rights confirm nothing')
+  isOpen = true
+  hub.reauthorize()
+  t.deepEqual([await outcomeOf(clock, hub.settled()), visitor.register('private/note').value], ['visitor', 'hello'])
+})
+
+test('waits for an expected peer when a write is hidden from the connected one', async (t) => {
+  const clock = new Clock()
+  const { hub } = hubWithVisitor(clock)
+  hub.expect('backup')
+  hub.register('private/note').write('hello')
+  const call = hub.settled({ peers: 1 })
+  t.equal(await outcomeOf(clock, call), 'waits')
+  link(hub, storeAt(clock, 'backup'))
+  t.equal(await outcomeOf(clock, call), 'backup')
+})
+
+test('counts a filtered peer again when the hidden write has expired', async (t) => {
+  const clock = new Clock()
+  const { hub } = hubWithVisitor(clock)
+  hub.counter('private/hits').increment(1, { expire: hub.now() + 5_000 })
+  t.equal(await outcomeOf(clock, hub.settled(), 6_000), 'ERR_RIGHT')
+  hub.register('public/news').write('hello')
+  t.equal(await outcomeOf(clock, hub.settled()), 'visitor')
+})
+
+test('does not count a filtered peer that refuses the write', async (t) => {
+  const clock = new Clock()
+  const hub = storeAt(clock, 'hub', { authorize: () => ({ read: () => true }) }).on('refused', () => {}).on('obstacle', () => {})
+  const full = storeAt(clock, 'full', { limits: { cellsMax: 1 } }).on('refused', () => {})
+  join(hub.createStream(), full.createStream())
+  for (const name of ['a', 'a', 'b']) hub.counter(name).increment()
+  t.equal(await outcomeOf(clock, hub.settled({ timeoutMs: 20_000 }), 21_000), 'ERR_TIMEOUT')
 })
