@@ -94,7 +94,17 @@ const peer: Record<Exclude<keyof PeerView, 'obstacle'>, Schema> = {
   refusedByPeer: byCode
 }
 
-const reasons: DoubtReason[] = ['disconnected', 'silent', 'unclaimed', 'refused', 'differs', 'unproven', 'missing', 'unlisted']
+const reasons: DoubtReason[] = [
+  'disconnected',
+  'silent',
+  'unclaimed',
+  'refused',
+  'differs',
+  'unproven',
+  'missing',
+  'unlisted',
+  'visitor'
+]
 
 const change = { author: text('HOST~LIFE'), seq: whole(), part: text() }
 

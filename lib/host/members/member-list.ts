@@ -5,6 +5,9 @@
  * A host that loses a link does not wait for that count to age. It tells all others that the member
  * is missing, unless a higher count arrives first. A running member answers with a higher count.
  *
+ * A restarted host *recalls* its members. They are missing until another member's list has arrived.
+ * They have no entries, so no other host hears of them.
+ *
  * The caller sends the result of `takeNews` to its peers, and reports that of `takeChanges`.
  */
 import type { Limits } from '../../base/limits.js'
@@ -109,6 +112,14 @@ export class MemberList {
     return this.#statuses.get(host)?.state
   }
 
+  /** Lists the members of an earlier run as missing. Call it before any entry arrives. */
+  recall(hosts: readonly string[]): void {
+    for (const host of hosts) {
+      this.#statuses.set(host, { host, state: 'missing', sinceAt: this.#startedAt, uris: [] })
+      this.missing.set(host, this.#startedAt)
+    }
+  }
+
   /** Applies an entry from a peer. Returns false if `membersMax` leaves no space for it. */
   learn(entry: MemberEntry, now: number): boolean {
     const known = this.#entries.get(entry.host)
@@ -134,6 +145,7 @@ export class MemberList {
     if (isLinked) this.#linked.add(host)
     else this.#linked.delete(host)
     this.#judge(host, now)
+    for (const other of this.missing.keys()) if (!this.#entries.has(other)) this.#forget(other, now)
   }
 
   /**
@@ -163,6 +175,7 @@ export class MemberList {
   remove(host: string, now: number): void {
     const known = this.#entries.get(host)
     if (known !== undefined) this.learn({ ...known, madeAt: now, state: 'left' }, now)
+    else if (this.missing.has(host)) this.#forget(host, now)
   }
 
   /** Does what is due: the next count, telling of lost links, and ageing. */

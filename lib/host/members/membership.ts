@@ -4,9 +4,10 @@
  *
  * An event on a link visits only the links with that host. A change of the list visits all.
  */
+import { membersKey } from '../../protocol/persistence/entries.js'
 import type { Peer } from '../../protocol/sync/peer.js'
 import type { Session } from '../../protocol/sync/session.js'
-import { countMs, type MemberEntry } from './entry.js'
+import { countMs, isSameList, type MemberEntry } from './entry.js'
 import { MemberList, type MemberChange, type MemberStatus } from './member-list.js'
 import { alarmOf, type Alarm } from '../../base/time.js'
 import type { Coherence, Finding, MemberDoubts } from '../core/coherence.js'
@@ -64,6 +65,7 @@ export class Membership implements MemberDoubts {
     private readonly reviewDoubts: () => void
   ) {
     this.list = new MemberList(core.host, core.limits, core.clock(), core.time.now())
+    if (expectsAll) this.list.recall(core.replica.members)
     this.#alarm = alarmOf(core.time, () => this.#update(), true)
     this.#alarm(this.list.deadlineAt)
     coherence.members = this
@@ -249,6 +251,7 @@ export class Membership implements MemberDoubts {
     }
     if (news.length > 0) this.#offer(news)
     const changes = list.takeChanges()
+    if (changes.length > 0) this.#keepMembers()
     this.#alarm(list.deadlineAt)
     // A host that the user expects by name may have left long before this host started.
     for (const { host, state, wasListed } of changes) {
@@ -262,6 +265,16 @@ export class Membership implements MemberDoubts {
     if (isUpkeepDue || changes.length > 0) this.reviewDoubts()
     else for (const host of heard) this.core.reviewPeers(host)
     if (changes.length > 0) this.node?.onChanges(changes)
+  }
+
+  /** Saves the members' names, so that the next start is not coherent without them. */
+  #keepMembers(): void {
+    const { host: own, replica, replica: { writer } } = this.core
+    if (writer === null || !this.expectsAll) return
+    const members = this.list.statuses().flatMap(({ host, state }) => (host === own || state === 'left' ? [] : host))
+    if (isSameList(members, replica.members)) return
+    replica.members = members
+    writer.note(membersKey, () => JSON.stringify(replica.members))
   }
 
   #offer(news: readonly MemberEntry[]): void {
