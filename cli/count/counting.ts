@@ -15,7 +15,7 @@ import type { Count } from './file-reader.js'
 import type { LogPath } from './input.js'
 import { LogFiles } from './log-files.js'
 import { furthestOf, isOfOtherMachine, listingLog, otherPositions, owningLog, readPosition } from './other-positions.js'
-import { markOf, type Position } from './position.js'
+import { filePositionsOf, markOf, type Position } from './position.js'
 import { textOf } from './unpack.js'
 
 /** How long an older file must be idle before its last line counts without a line end. */
@@ -71,17 +71,19 @@ export class CountingRun {
         plan.notes.admit('the host did not answer, so the last lines are sent again, and may count twice.')
       return this.isTemporary(error)
     }
-    const send = (): Promise<boolean> => this.retry(() => this.batch.send(null), shouldRetry, onWait)
+    const send = async (): Promise<boolean> =>
+      !plan.notes.lacksField && this.retry(() => this.batch.send(null), shouldRetry, onWait)
     try {
       for await (const chunk of textOf(input, (form) => hasMark = form.startsWith('utf'))) {
         parser ??= parserOf(hasMark ? { ...plan, encoding: undefined } : plan)
         await this.add(parser.take(chunk), send)
+        plan.notes.checkField(plan.by, false)
       }
     } catch (error) {
       if (!this.signal.aborted) throw error
     }
     await this.add(parser?.end(true) ?? [], send)
-    plan.notes.checkField(plan.by)
+    plan.notes.checkField(plan.by, true)
   }
 
   /** Counts a log from its stored position. */
@@ -120,6 +122,7 @@ export class CountingRun {
       notes.once('elsewhere', `${earlier.who} has counted ${input.path} before; those lines are skipped. ${oneHostOnly}`)
     }
     const start = earlier?.position ?? own ?? ofTarget
+    if (start !== null && filePositionsOf(start).some(({ offset }) => offset > 0)) notes.noteField(true)
     const log = new LogFiles(input, plan, start)
     try {
       await this.poll(log, this.senderOf(log, register, own, earlier?.position ?? null))
@@ -150,7 +153,7 @@ export class CountingRun {
     const shouldRetry = this.options.follow ? this.isTemporary : isAway
     return async () => {
       const { position } = log
-      if (position === null) return
+      if (position === null || this.options.plan.notes.lacksField) return
       const after = { ...position, ...origin }
       if (await this.retry(() => this.batch.send({ name, before, after }), shouldRetry, () => this.waitForHost())) before = after
     }
@@ -182,8 +185,8 @@ export class CountingRun {
         const isRotated = reader !== newest
         if (!follow || (isRotated && performance.now() - reader.activeAt > idleMs)) await this.add(reader.last(isRotated), send)
       }
-      plan.notes.checkField(plan.by)
       if (this.signal.aborted) return
+      plan.notes.checkField(plan.by, !follow)
       await log.prune()
       await send()
       if (!follow) return

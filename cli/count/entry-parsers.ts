@@ -71,11 +71,13 @@ class LineParser implements EntryParser {
   /** How many fields the last `#Fields:` line has. Unknown in the middle of a file. */
   private width = Infinity
   private isAtStart: boolean
+  private hasNewline: boolean
 
   constructor(private readonly plan: Plan, resume: Resume | null) {
     this.names = new CounterNames(plan.prefix)
     this.decoder = decoderOf(plan.encoding)
     this.isAtStart = resume === null
+    this.hasNewline = resume?.head.includes('\n') === true
     this.column = resume?.column ?? null
     if (resume !== null) {
       for (const line of new LineSplitter(lineBytesMax).take(resume.reread)) this.joiner.take(line)
@@ -87,6 +89,7 @@ class LineParser implements EntryParser {
   }
 
   *take(chunk: Buffer): Generator<LogEntry> {
+    this.hasNewline ||= chunk.includes('\n')
     for (const line of this.lines.take(chunk)) yield this.entry(line)
   }
 
@@ -103,6 +106,7 @@ class LineParser implements EntryParser {
     const line = this.joiner.take(record)
     const text = line === null ? null : textOf(line, this.decoder, this.plan)
     if (line === null || text === null) return { bytes: record.bytes, name: null }
+    if (!this.hasNewline && text.includes('\r')) throw onlyCarriageReturns()
     if (this.isAtStart && format === 'auto' && jsonDocument.test(text)) {
       const filter = text.includes('[') ? "'.[]'" : '.'
       const advice = `use \`jq -c ${filter} FILE | pull-gossip count\`, or --format text to count its lines`
@@ -122,7 +126,8 @@ class LineParser implements EntryParser {
       : isByWord
       ? columnAt(text, Number(by), null)
       : fieldOf(text, by, notes)
-    notes.countLine(value === null)
+    // The writer may be in the middle of the first line.
+    if (this.hasNewline) notes.noteField(value !== null)
     return { bytes: line.bytes, name: this.names.of(value) }
   }
 
@@ -137,9 +142,8 @@ class LineParser implements EntryParser {
   private findColumn(by: string, fields: readonly string[]): void {
     this.width = fields.length
     this.column = isColumnNumber(by) ? Number(by) : indexOfColumn(fields, by) + 1
-    if (this.column > 0) return
-    const names = plain(fields.join(' '))
-    this.plan.notes.once('missing', `there is no field ${plain(by)}; such lines count as "(none)". The log has: ${names}`)
+    if (this.column === 0)
+      this.plan.notes.once('fields', `there is no field ${plain(by)}. The log has: ${plain(fields.join(' '))}`)
   }
 }
 
@@ -158,6 +162,10 @@ class TableParser implements EntryParser {
   private first: string[] = []
   /** Rows above the header, such as a title. */
   private readonly titles: string[][] = []
+  /** How many more rows could still be the real header, because the chosen one may be a report's filter. */
+  private doubtfulRows = titleRowsMax
+  /** The lines of an unfinished row that may be the header. */
+  private heading = ''
   /** Bytes of the unfinished row. */
   private bytes = 0
 
@@ -167,7 +175,7 @@ class TableParser implements EntryParser {
     this.delimiter = plan.delimiter ?? (plan.format === 'tsv' ? '\t' : undefined)
     if (resume === null) return
     for (const _ of this.entries(new LineSplitter(lineBytesMax).take(resume.head))) if (this.at !== null) break
-    this.bytes = 0
+    this.bytes = this.doubtfulRows = 0
   }
 
   *take(chunk: Buffer): Generator<LogEntry> {
@@ -196,10 +204,13 @@ class TableParser implements EntryParser {
     const declared = this.bytes === 0 ? /^sep=(.)$/.exec(text)?.[1] : undefined
     this.delimiter ??= declared
     if (declared !== undefined) return []
-    // A title may use another delimiter than the table below it.
-    if (this.rows === null || (this.at === null && this.bytes === 0))
-      this.rows = new CsvRows(this.delimiter ?? this.delimiterOf(text), this.plan.format === 'tsv')
-    return this.rows.take(text)
+    if (this.rows !== null && this.at !== null) return this.rows.take(text)
+    if (text.includes('\r')) throw onlyCarriageReturns()
+    this.heading = this.bytes === 0 ? text : `${this.heading}\n${text}`
+    if (this.bytes > 0 && this.rows?.take(text) === null) return null
+    // A title may use another delimiter than the table below it, and only a whole row shows its delimiter.
+    this.rows = new CsvRows(this.delimiter ?? this.delimiterOf(this.heading), this.plan.format === 'tsv')
+    return this.rows.take(this.heading)
   }
 
   /** The delimiter that yields the column's name, or else the only one that the first row has. */
@@ -220,12 +231,16 @@ class TableParser implements EntryParser {
     // A header comes again in concatenated tables.
     const isHeader = header !== 'no' && cells.length === this.first.length && cells.every((cell, i) => cell === this.first[i])
     if (at === null || isHeader) return null
+    if (header === undefined && this.doubtfulRows-- > 0 && indexOfColumn(text.split(/"?[,;\t|]"?|"/), this.by) >= 0) {
+      const advice = 'Remove the rows above the header, or pass --header yes if the first of them is the header'
+      throw new Failure(`two rows have the name ${plain(this.by)}, so either may be the header. ${advice}.`, exits.usage)
+    }
     if (format === 'tsv' && cells.some((cell) => /^"[^"]*$/.test(cell)))
       notes.refuse('some cells have an unclosed quote. A TSV row is one line; use --format csv for quoted cells.', text)
     if (cells.slice(this.first.length).some((cell) => cell.trim() !== ''))
       notes.refuse(`some rows have more cells than the first row, ${shifted} A cell with the delimiter in it needs quotes.`, text)
     const value = cells[at]?.trim() ?? null
-    notes.countLine(value === null)
+    notes.noteField(value !== null)
     return this.names.of(value)
   }
 
@@ -236,6 +251,9 @@ class TableParser implements EntryParser {
     const at = header === 'no' ? -1 : indexOfColumn(cells, by)
     // A number beyond the last column may be a name, such as a year.
     if (isColumnNumber(by) && (at < 0 || Number(by) <= cells.length)) {
+      const isOneColumn = cells.length === 1 && by === '1'
+      if (header === 'yes' && !isOneColumn && cells.slice(1).join('').trim() === '')
+        throw new Failure("the first row has only one heading. Remove a title, or give the column's name.", exits.usage)
       if (header !== undefined) return Number(by) - 1
       throw new Failure('with a column number, say whether the first row is a header: --header yes or --header no.', exits.usage)
     }
@@ -250,6 +268,10 @@ class TableParser implements EntryParser {
     const names = (this.titles[0] ?? []).map((name) => plain(name.trim())).join(', ')
     return new Failure(`there is no column "${this.by}"; the first row has ${names}. Nothing was counted.`, exits.usage)
   }
+}
+
+function onlyCarriageReturns(): Failure {
+  return new Failure("the lines end with CR, and count needs LF; convert them with `tr '\\r' '\\n'`.", exits.usage)
 }
 
 function unclosedQuote(): Failure {

@@ -42,8 +42,7 @@ export function fieldOf(line: string, by: string, notes: InputNotes): string | n
   }
   if (hasPairs(line)) return null
   const what = isAccess ? 'not in the common or combined format of access logs' : 'not JSON objects'
-  const advice = 'A table needs --format csv or --format tsv.'
-  notes.once(isAccess ? 'access' : 'json', `some lines are ${what}; they count as "(none)". ${advice}`, line)
+  notes.once(isAccess ? 'access' : 'json', `some lines are ${what}; they count as "(none)".`, line)
   return null
 }
 

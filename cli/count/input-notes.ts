@@ -1,7 +1,7 @@
 /**
  * Tells what is odd about an input, once for each topic. Stops the run if the count may become wrong.
  */
-import { Failure } from '../common/exit-codes.js'
+import { exits, Failure } from '../common/exit-codes.js'
 import { plain } from '../common/text.js'
 
 const exampleLengthMax = 80
@@ -10,8 +10,8 @@ export class InputNotes {
   /** Whether lines may be missing, count twice, or count under a wrong value. The run must then fail. */
   isInexact = false
   private readonly printed = new Set<string>()
-  private lines = 0
-  private linesWithoutField = 0
+  /** Whether some line has had the field of `--by`; null until a line is read. */
+  private hasField: boolean | null = null
 
   /** `goesOn` is the flag `--inexact`. */
   constructor(private readonly print: (text: string) => void, private readonly goesOn = false) {}
@@ -35,15 +35,23 @@ export class InputNotes {
     this.admit(text, example)
   }
 
-  countLine(isFieldMissing: boolean): void {
-    this.lines += 1
-    if (isFieldMissing) this.linesWithoutField += 1
+  /** Call it for each line, and also if an earlier run has counted some. */
+  noteField(isFound: boolean): void {
+    this.hasField ||= isFound
   }
 
-  /** Warns if no line so far had the field, because `--by` may be misspelt. */
-  checkField(by: string | null): void {
-    if (by === null || this.lines === 0 || this.linesWithoutField < this.lines || this.printed.has('nested')) return
-    this.once('missing', `no line has the field ${plain(by)} so far; such lines count as "(none)".`)
+  /** Whether nothing may be stored yet: no line has had the field, so `--by` or `--format` may be wrong. */
+  get lacksField(): boolean {
+    return this.hasField === false && !this.goesOn
+  }
+
+  /** Tells that no line has had the field. @throws Failure if the input `isOver`, without `--inexact`. */
+  checkField(by: string | null, isOver: boolean): void {
+    if (this.hasField !== false) return
+    const text = `no line has the field ${plain(by ?? '')}. Check --by; a table needs --format csv or --format tsv.`
+    if (!isOver) this.once('missing', `no line has the field ${plain(by ?? '')} so far.`)
+    else if (this.goesOn) this.admit(text)
+    else throw new Failure(`${text} Nothing was counted.`, exits.usage)
   }
 }
 

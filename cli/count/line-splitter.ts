@@ -1,7 +1,7 @@
 /**
  * Splits bytes into lines, and decodes them. Keeps only the beginning of a long line.
  *
- * A line ends with LF, CR LF or CR. Text mode on Windows can also turn CR LF into CR CR LF.
+ * A line ends with LF, as in `wc -l`. The CRs before that are dropped, and any other CR is text.
  */
 export type Line = {
   /** Without the line end. */
@@ -34,8 +34,6 @@ export function decodeLine({ text, isCut }: Pick<Line, 'text' | 'isCut'>, decode
 }
 
 export class LineSplitter {
-  /** The carriage returns at the end of the last chunk. Only the next byte shows how many lines they end. */
-  private held: Buffer = Buffer.alloc(0)
   private kept: Buffer[] = []
   private keptBytes = 0
   private length = 0
@@ -44,27 +42,20 @@ export class LineSplitter {
   constructor(private readonly bytesMax: number) {}
 
   /** Yields the lines that end in this chunk. */
-  *take(given: Buffer): Generator<Line> {
-    const chunk = this.held.length === 0 ? given : Buffer.concat([this.held, given])
-    const next = (byte: number, from: number): number => {
-      const at = chunk.indexOf(byte, from)
-      return at < 0 ? chunk.length : at
-    }
-    for (let [from, lf, cr] = [0, -1, -1];;) {
-      if (lf < from) lf = next(newline, from)
-      if (cr < from) cr = next(carriageReturn, from)
-      const at = Math.min(lf, cr)
-      const endsAtLf = lf - at <= 1 || (lf - at === 2 && chunk[at + 1] === carriageReturn)
+  *take(chunk: Buffer): Generator<Line> {
+    let from = 0
+    for (let at = chunk.indexOf(newline); at >= 0; at = chunk.indexOf(newline, from)) {
       this.keep(chunk.subarray(from, at))
-      if (endsAtLf && lf === chunk.length) return void (this.held = chunk.subarray(at))
-      from = (endsAtLf ? lf : at) + 1
-      yield this.line(from - at)
+      from = at + 1
+      yield this.line(1)
     }
+    this.keep(chunk.subarray(from))
   }
 
-  /** Yields the last line unless LF has ended it. Zeros or a byte-order mark are not a line. */
+  /** Yields the last line unless LF has ended it. Zeros, CRs or a byte-order mark are not a line. */
   *end(): Generator<Line> {
-    if (this.keptBytes > 0 && !Buffer.concat(this.kept).equals(byteOrderMark)) yield this.line(this.held.length)
+    const line = this.line(0)
+    if (line.text.length > 0 && !line.text.equals(byteOrderMark)) yield line
   }
 
   private keep(piece: Buffer): void {
@@ -79,7 +70,8 @@ export class LineSplitter {
   }
 
   private line(endBytes: number): Line {
-    const text = this.kept.length === 1 ? this.kept[0] as Buffer : Buffer.concat(this.kept)
+    let text = this.kept.length === 1 ? this.kept[0] as Buffer : Buffer.concat(this.kept)
+    if (text.at(-1) === carriageReturn) text = text.subarray(0, text.findLastIndex((byte) => byte !== carriageReturn) + 1)
     const line = { text, bytes: this.length + endBytes, isCut: this.isCut }
     this.kept = []
     this.keptBytes = 0

@@ -34,7 +34,7 @@ async function counted(text: string | Buffer, by: string, flags: Flags = 'auto',
   }
   for await (const chunk of textOf(inChunks(Buffer.from(text), size))) for (const { name } of entries.take(chunk)) add(name)
   for (const { name } of entries.end(true)) add(name)
-  notes.checkField(by)
+  notes.checkField(by, true)
   return { counts: Object.fromEntries(counts), warnings }
 }
 
@@ -54,6 +54,8 @@ async function counts(
 function refusal(...args: Parameters<typeof counted>): Promise<string> {
   return counted(...args).then(() => 'it was counted', (error: Error) => error.message)
 }
+
+const anyway: Flags = { format: 'auto', inexact: true }
 
 const time = '[10/Oct/2026:13:55:36 +0000]'
 
@@ -144,7 +146,7 @@ test('finds a logfmt field among other pairs, and inside a Docker record', async
   const access = `192.0.2.1 - - ${time} "GET /a?rt=5 HTTP/1.1" 200 45 "-" "rt=6" rt=0.005 status=x`
   await counts(t, 'pairs behind a line of nginx', access, 'rt', { '0.005': 1 })
   await counts(t, 'which has a status of its own', access, 'status', { 200: 1 })
-  t.match((await counted(pairs, 'stauts')).warnings.join(), /no line has the field stauts/)
+  t.match(await refusal(pairs, 'stauts'), /no line has the field stauts/)
 
   const docker = [access, '{"level":"info","status":404}', 'a status=500'].map((line) =>
     JSON.stringify({ log: `${line}\n`, stream: 'stdout', time: '2030-01-01T00:00:00Z' })
@@ -152,7 +154,7 @@ test('finds a logfmt field among other pairs, and inside a Docker record', async
   await counts(t, 'lines within the JSON of Docker', docker, 'status', { 200: 1, 404: 1, 500: 1 })
   await counts(t, 'a field of Docker', docker, 'stream', { stdout: 3 })
   t.deepEqual(
-    (await counted('{"log":"status=500","id":1}', 'status')).counts,
+    (await counted('{"log":"status=500","id":1}', 'status', anyway)).counts,
     { '(none)': 1 },
     'other JSON that has a text of this name'
   )
@@ -202,7 +204,7 @@ test('finds a JSON field when keys have dots, numbers are long, or the value is 
   }, 'other values')
   const { warnings } = await counted('{"a":1}\n{"a":1,}\n', 'a')
   t.match(warnings.join(), /not JSON.* The first is: \{"a":1,\}/)
-  t.match((await counted('{"status":200}\n', 'staus')).warnings.join(), /no line has the field staus/)
+  t.match(await refusal('{"status":200}\n', 'staus'), /no line has the field staus/)
 })
 
 test('finds a column of CSV, TSV or text by number or by name', async (t) => {
@@ -252,14 +254,10 @@ test('finds a column of CSV, TSV or text by number or by name', async (t) => {
   t.match(await refusal('a\t\tb\n', '2'), /--format tsv/)
   const access = '192.0.2.1 - - [10/Oct/2030:13:55:36 +0000] "GET / HTTP/1.1" 200 45\n'
   t.match(
-    (await counted(access, 'stauts')).warnings.join(),
+    (await counted(access, 'stauts', anyway)).warnings.join(),
     /--by takes remote, user, method, path, status or bytes of an access log/
   )
-  for (const by of ['city', 'status'])
-    t.match(
-      (await counted('city,status\nRome,200\n', by)).warnings.join(),
-      /"\(none\)"\. A table needs --format csv or --format tsv\. The first is: city,status/
-    )
+  for (const by of ['city', 'status']) t.match(await refusal('city,status\nRome,200\n', by), /--format csv/)
   t.match(await refusal('200,alice\n', '1'), /--format csv/)
   for (
     const [text, by, message] of [
@@ -287,7 +285,7 @@ test('uses the latest #Fields line when a log has the W3C extended format', asyn
     'x-edge-location',
     { LAX1: 1 }
   )
-  const { warnings, counts: actual } = await counted(iis, 'status')
+  const { warnings, counts: actual } = await counted(iis, 'status', anyway)
   t.deepEqual(actual, { '(none)': 2 })
   t.match(warnings.join(), /no field status.* date time cs-method cs\(User-Agent\) sc-status/)
 })
@@ -301,7 +299,7 @@ test('skips repeated headers when tables are concatenated', async (t) => {
     'id,city\n1,Rome\n"id","city"\n2,city\n',
     'city',
     { Rome: 1, city: 1 },
-    'csv'
+    { header: 'yes' }
   )
   await counts(t, 'of TSV', 'id\tcity\n1\tRome\n'.repeat(2), 'city', { Rome: 2 }, 'tsv')
 })
@@ -341,7 +339,7 @@ test('counts no line that is invalid in its encoding', async (t) => {
 })
 
 test('counts the same lines whatever ends them, wherever a chunk ends', async (t) => {
-  for (const end of ['\n', '\r\n', '\r', '\r\r\n']) {
+  for (const end of ['\n', '\r\n', '\r\r\n']) {
     for (const size of [1, 2, 3, 100]) {
       const table = await counted(['id,city', '1,Bern', '', '2,"Ro', 'me"', ''].join(end), 'city', 'csv', size)
       t.deepEqual(table.counts, { Bern: 1, 'Ro\nme': 1 }, `${JSON.stringify(end)} in pieces of ${size}`)
@@ -355,10 +353,33 @@ test('counts the same lines whatever ends them, wherever a chunk ends', async (t
       const splitter = new LineSplitter(99)
       const lines = [text.slice(0, at), text.slice(at)].flatMap((piece) => [...splitter.take(Buffer.from(piece))])
       lines.push(...splitter.end())
-      return lines.map((line) => line.text).join() === text.split(/\r?\r?\n|\r/).join() &&
+      return lines.map((line) => line.text).join() === text.split(/\r*\n/).join() &&
         lines.reduce((sum, { bytes }) => sum + bytes, 0) === text.length
     })
   )
+})
+
+test('counts one line when it has a progress bar, and refuses a file that has only CRs', async (t) => {
+  await counts(t, 'a progress bar', 'job starts\njob 1%\rjob 2%\rjob 3%\njob ends\njob 1%\rjob 2%', '1', { job: 4 })
+  for (const format of ['auto', 'csv', 'tsv'] as const) t.match(await refusal('1\rBern\rRome\r', '1', format), /CR/)
+  t.match(await refusal('id,city\r1,Bern\r\n', 'id', 'csv'), /CR/, 'also with one LF at its end')
+})
+
+test('refuses a table when a row above it could be taken for its header', async (t) => {
+  for (const above of ['City;(All);\n;;\n', 'City;(All);\nYear;2026;\n', '"City"\n\n', ';;City\n'])
+    t.match(await refusal(`${above}Order;Customer;"City"\n1;Ann;Bonn\n`, 'city', 'csv'), /two rows.*--header yes/, above)
+  await counts(t, 'the name further down', `city\n${'Bonn\n'.repeat(20)}City\n`, 'city', { Bonn: 20, City: 1 }, 'csv')
+  t.match(await refusal(`city\n${'Bonn\n'.repeat(19)}City\n`, 'city', 'csv'), /two rows/)
+  for (const title of ['Orders in March\n\n', 'Orders in March;\n;\n'])
+    t.match(await refusal(`${title}id;city\n1;Bonn\n`, '2', { header: 'yes' }), /title/, title)
+})
+
+test('finds the delimiter when a heading has a line break', async (t) => {
+  for (const delimiter of [',', ';', '\t']) {
+    const table = '"Order,\nnumber"|city|"Sum\nin €"\r\n1|Bonn|2\r\n'.replaceAll('|', delimiter)
+    await counts(t, JSON.stringify(delimiter), table, 'city', { Bonn: 1 }, 'csv')
+    await counts(t, 'by a number', table, '2', { Bonn: 1 }, { header: 'yes' })
+  }
 })
 
 test('refuses compressed data when it is damaged, cut, or joined with plain text', async (t) => {
@@ -480,9 +501,9 @@ test('needs to be told of a header when the column is a number', async (t) => {
 })
 
 test('names the cause when the field or the whole file is a JSON list', async (t) => {
-  const { warnings } = await counted('{"tags":["a","b"]}\n', 'tags')
-  t.deepEqual(warnings.map((one) => /tags is a list.*--by tags\.0/.test(one)), [true])
-  t.match((await counted('{"user":{"id":1}}\n', 'user')).warnings.join(), /user is an object.*--by user\.id/)
+  const { warnings } = await counted('{"tags":["a","b"]}\n', 'tags', anyway)
+  t.match(warnings.join(), /tags is a list.*--by tags\.0/)
+  t.match((await counted('{"user":{"id":1}}\n', 'user', anyway)).warnings.join(), /user is an object.*--by user\.id/)
   for (const text of ['[{"a":1},{"a":2}]\n', '\ufeff\n[\r\n  {"a":1}\r\n]', '[ {\n', '[]'])
     t.match(await refusal(text, 'a'), /jq -c '\.\[\]'/, text)
   t.match(await refusal('{\n  "a": 1\n}\n', 'a'), /jq -c \. FILE/)

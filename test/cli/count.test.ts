@@ -480,14 +480,32 @@ test('goes on when an idle log is rotated until its last counted file is deleted
   }
 })
 
+test('stores nothing until a line has the field, so that a run with the right flags counts all lines', async (t) => {
+  await hosted(t, 'counting')
+  const [table, log] = [join(scratchFolder(), 'orders.txt'), join(scratchFolder(), 'app.log')]
+  const count = ['count', '--by', 'city', '--name', 'c', '--host', 'counting']
+  // It takes several chunks.
+  const rows = `id\tcity\n${'1\tBonn\n'.repeat(50_000)}`
+  writeFileSync(table, rows)
+  t.deepEqual([(await run([...count, table])).code, (await run(count, { input: rows })).code], [2, 2])
+  t.equal((await run([...count, table, '--format', 'tsv'])).out.trim(), '50,000 lines')
+  writeFileSync(log, 'level=info\n')
+  t.equal((await run([...count, log])).code, 2)
+  for (const [line, counted] of [['city=Ulm\n', 2], ['level=info\n', 1]] as const) {
+    appendFileSync(log, line)
+    t.equal(await says(t, [...count, log]), `${counted} lines`)
+  }
+  t.equal(await says(t, ['counter', 'get', 'c/(none)', '--host', 'counting']), '2')
+})
+
 test('continues in the given encoding after a refusal, and lets a byte-order mark win', async (t) => {
   await hosted(t, 'counting')
   const file = join(scratchFolder(), 'a.csv')
   const count = ['count', '--by', 'city', '--name', 'c', '--host', 'counting']
   const flags = ['--encoding', 'windows-1252', '--format', 'csv']
-  writeFileSync(file, 'city\rBern\r')
+  writeFileSync(file, 'city\r\nBern\r\n')
   t.equal(await says(t, [...count, file]), '1 lines')
-  appendFileSync(file, 'Zürich\r', 'latin1')
+  appendFileSync(file, 'Zürich\r\n', 'latin1')
   t.equal((await run([...count, file])).code, 1)
   t.equal(await says(t, [...count, file, ...flags]), '1 lines')
   for (const encoding of ['utf8', 'utf16le'] as const) {
