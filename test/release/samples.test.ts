@@ -1,12 +1,11 @@
 /**
- * Opens what each release has stored. See samples/README.md.
+ * Opens each form of data that a release has stored. See samples/README.md.
  */
-import { readdirSync } from 'node:fs'
+import { existsSync, readdirSync } from 'node:fs'
 import test from 'tape'
-import { releasedVersion } from '../support/released.js'
 import { samples } from './stored/all.js'
 import { archiveOf, samplesFolder, unpack } from './stored/archive.js'
-import { isWrittenBy, realNow, setClock, writtenAt } from './stored/sample.js'
+import { realNow, setClock, writtenAt } from './stored/sample.js'
 
 const versions = readdirSync(samplesFolder).filter((name) => /^\d/.test(name))
   .sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
@@ -21,14 +20,14 @@ const openings = {
   'as a copy, ten years later': { isInPlace: false, isYearsLater: true }
 }
 
-test('has the samples of the first and of the latest release', (t) => {
-  t.deepEqual(['0.1.0', releasedVersion].filter((version) => !versions.includes(version)), [])
+test('has each sample of the first release that can write it', (t) => {
+  t.deepEqual(samples.filter(({ name, since = '0.1.0' }) => !existsSync(archiveOf(since, name))).map(({ name }) => name), [])
   t.end()
 })
 
 for (const sample of samples) {
   const ways = sample.usesProcesses ? { 'as a copy': { isInPlace: false, isYearsLater: false } } : openings
-  for (const version of versions.filter((one) => isWrittenBy(one, sample))) {
+  for (const version of versions.filter((one) => existsSync(archiveOf(one, sample.name)))) {
     for (const [how, way] of Object.entries(ways)) {
       const opening = { version, ...way }
       if (sample.canOpen?.(opening) === false) continue

@@ -3,9 +3,9 @@
  */
 import fs, { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync, type BigIntStats } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
-import { basename, dirname, join } from 'node:path'
+import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { gunzipSync, gzipSync } from 'node:zlib'
+import { gunzipSync } from 'node:zlib'
 import { scratchFolder } from '../../support/scratch.js'
 
 /** `bytes` has one character for each byte. A journal tells its own file from a copy by the `identity`. */
@@ -24,15 +24,14 @@ export function archiveOf(version: string, name: string): string {
   return join(samplesFolder, version, `${name}.json.gz`)
 }
 
-export function pack(archive: string, folder: string, facts: unknown): void {
+export function pack(folder: string, facts: unknown): Archive {
   const files: Archive['files'] = {}
   for (const path of readdirSync(folder, { recursive: true, encoding: 'utf8' }).sort()) {
     if (needless.includes(basename(path))) continue
     const stats = statSync(join(folder, path), { bigint: true })
     files[path] = stats.isFile() ? { identity: identityOf(stats), bytes: readFileSync(join(folder, path), 'latin1') } : null
   }
-  mkdirSync(dirname(archive), { recursive: true })
-  writeFileSync(archive, gzipSync(JSON.stringify({ facts, files }), { level: 9 }))
+  return { facts, files }
 }
 
 /** Unpacks into a temporary folder. With `isInPlace`, this process takes the files for the originals. */

@@ -22,7 +22,7 @@ export type Writer<Dump> = (t: Test, source: Source) => Promise<Dump>
 
 const compareVersions = (a: string, b: string): number => a.localeCompare(b, 'en', { numeric: true })
 
-export const fileOf = (version: string, name: string): string => join(samples, version, 'dumps', `${name}.json.gz`)
+const fileOf = (version: string, name: string): string => join(samples, version, 'dumps', `${name}.json.gz`)
 
 export function dumpOf<Dump>(version: string, name: string): Dump {
   return JSON.parse(gunzipSync(readFileSync(fileOf(version, name))).toString()) as Dump

@@ -1,19 +1,19 @@
 /**
- * Writes the dumps of one release into test/release/samples/VERSION/dumps:
+ * Writes a release's dumps whose form is new into test/release/samples/VERSION/dumps:
  *
  *     node --import tsx test/system/dumps/write.ts CHECKOUT [NAME...]
  *
  * CHECKOUT is a checkout of the release, after `npm run build` and `npm run program`. Its package.json
- * gives the version. With names, only those dumps are written. It needs Chromium, PostgreSQL, and the
- * packages of test/system/ssb and test/system/runtimes.
+ * gives the version. With names, it writes those dumps, whatever their form. It needs Chromium,
+ * PostgreSQL, and the packages of test/system/ssb and test/system/runtimes.
  */
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
-import { gzipSync } from 'node:zlib'
+import { cpSync, readFileSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
 import test from 'tape'
+import { addSample } from '../../release/stored/form.js'
 import { root } from '../../support/chromium.js'
 import { scratchFolder } from '../../support/scratch.js'
-import { fileOf, type Writer } from './dumps.js'
+import type { Writer } from './dumps.js'
 import './past.mjs'
 
 // The modules below copy the environment for their child processes.
@@ -40,9 +40,6 @@ for (const [name, write] of Object.entries(writers)) {
   if (names.length > 0 && !names.includes(name)) continue
   test(`writes ${name} of ${version}`, async (t) => {
     const dump = await write(t, { version, project, examples: resolve(checkout, 'example') })
-    const [file, bytes] = [fileOf(version, name), gzipSync(JSON.stringify(dump), { level: 9 })]
-    mkdirSync(dirname(file), { recursive: true })
-    writeFileSync(file, bytes)
-    t.comment(`${bytes.length} bytes`)
+    t.comment(addSample(version, `dumps/${name}.json.gz`, dump, names.length > 0))
   })
 }
