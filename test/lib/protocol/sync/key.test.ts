@@ -616,7 +616,8 @@ test('joins a host with the bare key when the key is the content of a key file',
 test('names the encoding when a key file in UTF-16 was read as UTF-8', (t) => {
   const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le')
   for (const file of [utf16(`\ufeff${key}\r\n`), utf16(`\ufeff${key}`).swap16(), utf16(key)])
-    for (const given of [String(file), [key, String(file)]]) t.throws(() => new Fort({ key: given }), /ERR_OPTION.*UTF-16/)
+    for (const given of [String(file), [key, String(file)] as const])
+      t.throws(() => new Fort({ key: given }), /ERR_OPTION.*UTF-16/)
   t.end()
 })
 
