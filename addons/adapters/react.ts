@@ -27,11 +27,7 @@ export type Subscribable<T> = {
    * @internal
    */
   readonly isExact?: boolean
-  /**
-   * Set if reading `value` may block for work whose end `subscribe` would tell anyway.
-   *
-   * @internal
-   */
+  /** Set if `value` may block or throw until the handle knows it. `useValue` reads this instead. */
   readonly valueSoFar?: T
 }
 
@@ -51,7 +47,8 @@ function subscribeOf(handle: Subscribable<unknown>): Subscribable<unknown>['subs
 
 /**
  * Returns the value of a handle, and renders the component again when it changes. The result is the
- * same object until then, even if each render makes a new handle. Do not modify it.
+ * same object until then, even if each render makes a new handle. While a long list is scanned,
+ * or a client waits for its server, it is what the handle knows so far.
  *
  * A server renders `serverValue`, and the page hydrates with it, so both must pass the same. The
  * default is the handle's `initial`, such as 0 for a counter. Without a handle, the hook returns

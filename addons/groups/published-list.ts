@@ -3,6 +3,7 @@
  */
 import type { Subscribe } from '../../lib/base/abort.js'
 import { GossipError, type SessionError } from '../../lib/base/errors.js'
+import { frozen } from '../../lib/base/json.js'
 import { Published } from '../common/published.js'
 import type { Gone, GroupRow } from './group-row.js'
 import { linkOf } from './invitation.js'
@@ -56,7 +57,7 @@ export class PublishedByContent<Value> extends Published<Value> {
   /** Calls the listeners if the value differs by content. */
   set(value: Value): void {
     if (isEqual(value, this.#value)) return
-    this.#value = Object.freeze(value)
+    this.#value = frozen(value)
     this.tell()
   }
 }

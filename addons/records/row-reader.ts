@@ -1,7 +1,7 @@
 /**
  * Turns stored rows into the objects that users see through one schema, and caches those.
  */
-import { textOf } from '../../lib/base/json.js'
+import { frozen, textOf } from '../../lib/base/json.js'
 import { limits } from '../../lib/base/limits.js'
 import { withoutUndefined } from '../common/plain-data.js'
 import { storedFieldsOf } from './as-stored.js'
@@ -41,7 +41,7 @@ export class RowReader<Fields> {
     const fresh = this.#peek(stored)
     const text = textOf(fresh, Infinity, limits.depthMax)
     const row = text !== undefined && text === cached?.text ? cached.row : fresh
-    if (row === fresh && row !== undefined) Object.values(row).forEach(freeze)
+    if (row === fresh && row !== undefined) Object.values(row).forEach(frozen)
     if (row !== undefined) keepWith(row, this.list)
     this.#cache.set(stored, { version: stored.version, text, row })
     return row
@@ -81,12 +81,6 @@ export class RowReader<Fields> {
   #validate(merged: unknown): Validated<unknown> {
     return isPlainObject(merged) ? validate(this.schema, merged) : { issues: [{ message: 'the row is not an object' }] }
   }
-}
-
-/** A change in place would be shown, but neither saved nor sent. */
-function freeze(value: unknown): void {
-  if ((Array.isArray(value) || isPlainObject(value)) && !Object.isFrozen(value))
-    Object.values(Object.freeze(value)).forEach(freeze)
 }
 
 function labelled<Fields>({ id, author }: StoredRow, fields: Fields): Row<Fields> {

@@ -30,14 +30,13 @@ export class LiveValue<Value> extends Shown {
     this.subscribe = rows.subscribe
   }
 
-  /** Undefined for a row that is unknown, deleted or invalid, and for a count that is not ready. */
+  /** Undefined for a row that is unknown, deleted or invalid. The read blocks while a long list is indexed; see `ready`. */
   get value(): Value | undefined {
-    const { wanted, wanted: { selection: { finder } } } = this
-    if (finder.isReliedOn === true) finder.complete(wanted)
+    this.wanted.selection.finder.complete(this.wanted)
     return this.read()
   }
 
-  /** @internal Like `value`, but a count does not block. `useValue` renders again when its rows are found. */
+  /** Like `value`, but a count does not block. It may be undefined until its subscribers are called. */
   get valueSoFar(): Value | undefined {
     return this.read()
   }
@@ -61,7 +60,7 @@ export class LiveValue<Value> extends Shown {
 
 /** The rows of a list that have one key in one field, in the list's order. Create it with `where`. */
 export class View<Fields> extends LiveRows<Fields> {
-  /** The number of rows, without reading them. It is undefined while a long list is indexed; see `ready`. */
+  /** The number of rows, without reading them. */
   readonly count: LiveValue<number>
   /** @internal The first row. */
   readonly first: LiveValue<Row<Fields>>

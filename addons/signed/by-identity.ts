@@ -2,7 +2,7 @@
  * Implements `signed.by(handle)`: a read-only handle on each identity's own value of a name.
  */
 import { notPromised } from '../../lib/base/grants.js'
-import { copyOf, type Json } from '../../lib/base/json.js'
+import { copyOf, frozen, type Json } from '../../lib/base/json.js'
 import { Listenable } from '../../lib/host/store/handles/listenable.js'
 import { CounterKind } from '../../lib/protocol/kinds/counter.js'
 import type { Kind } from '../../lib/protocol/kinds/kind.js'
@@ -33,14 +33,14 @@ export class ByIdentity<Value> extends Listenable<Kind, Map<Identity, OwnValue<V
     return new Map()
   }
 
-  /** The value of each identity that has one, sorted by identity. */
+  /** The value of each identity that has one, sorted by identity. Once you have used `subscribe`, it is frozen. */
   get value(): Map<Identity, OwnValue<Value>> {
     const { guard, reader } = this
     const { hidden } = this.names
     const held = this.kept?.snapshot(reader) ?? reader.readAll()
     const all = hidden === null || hidden.size === 0 ? held : new Map([...held].filter(([identity]) => !hidden.has(identity)))
-    // Subscribers must not modify the value, so they can share it.
-    if (this['watched'] !== undefined && guard === undefined) return this.stable(all as Map<Identity, OwnValue<Value>>)
+    // Subscribers share the kept values, because a copy would cost too much at each change.
+    if (this['watched'] !== undefined && guard === undefined) return frozen(this.stable(all as Map<Identity, OwnValue<Value>>))
     const values = new Map<Identity, OwnValue<Value>>()
     for (const [identity, kept] of all) {
       const value = this.kind instanceof CounterKind ? kept : copyOf(kept as Json) as OwnValue<Value>

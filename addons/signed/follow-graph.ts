@@ -6,6 +6,7 @@
  */
 import { subscribeUntil, type Ending, type Subscribe } from '../../lib/base/abort.js'
 import { GossipError, misuse, wrongOption } from '../../lib/base/errors.js'
+import { frozen } from '../../lib/base/json.js'
 import { inspect } from '../../lib/base/inspectable.js'
 import { isCount } from '../../lib/base/limits.js'
 import { call, checkOptions, whole, type Rule } from '../../lib/base/option-rules.js'
@@ -62,7 +63,7 @@ export function followGraph(options: FollowGraphOptions = {}): FollowGraph {
 /** An identity's follows and blocks, and the identities in its reach. Create it with `followGraph`. */
 export class FollowGraph {
   /** The value before the first store has loaded. */
-  readonly initial: ReadonlyMap<Identity, number> = new Map()
+  readonly initial: ReadonlyMap<Identity, number> = frozen(new Map<Identity, number>())
   /** Resolves once the first store has loaded, so that `value` shows its stored lists. */
   readonly ready: Promise<void>
   private resolveReady = (): void => {}
@@ -87,16 +88,25 @@ export class FollowGraph {
 
   /** @internal */
   [inspect](): unknown {
-    return { value: this.value }
+    return { value: this.valueSoFar }
   }
 
   /**
    * The hops to each identity in reach: 0 for the own one, and -1 for those that it blocks. It is the
-   * same Map until it changes, and stays while no store is open.
+   * same frozen Map until it changes, and stays when its store has closed.
+   *
+   * @throws GossipError `ERR_CLOSED` until the first store has loaded; see `ready`.
    */
   get value(): ReadonlyMap<Identity, number> {
-    const distances = this.serving?.value ?? this.runner?.reach.distances ?? this.compared
-    if (distances !== this.compared && !areEqual(distances, this.shown)) this.shown = distances
+    const distances = this.valueSoFar
+    if (distances !== this.initial) return distances
+    throw new GossipError('ERR_CLOSED', 'the follow graph has no store yet, so it knows no follows. Await its ready first.')
+  }
+
+  /** Like `value`, but `initial` until the first store has loaded. Use it for a view that subscribes. */
+  get valueSoFar(): ReadonlyMap<Identity, number> {
+    const distances = this.serving?.valueSoFar ?? this.runner?.reach.distances ?? this.compared
+    if (distances !== this.compared && !areEqual(distances, this.shown)) this.shown = frozen(distances)
     this.compared = distances
     return this.shown
   }
@@ -139,9 +149,9 @@ export class FollowGraph {
     return this.open.unblock(identityFrom(identity))
   }
 
-  /** The bytes of each identity that is stored, but out of reach. Empty while no store is open. */
+  /** The bytes of each identity that is stored, but out of reach. Throws like `prune`. */
   strays(): Map<Identity, number> {
-    return this.current?.strays() ?? new Map<Identity, number>()
+    return this.open.strays()
   }
 
   /**
@@ -207,12 +217,9 @@ export class FollowGraph {
     for (const one of [...listeners]) if (listeners.has(one)) core.call(one.listener)
   }
 
-  private get current(): GraphRunner | null {
-    return this.runner ?? this.serving?.runner ?? null
-  }
-
   private get open(): GraphRunner {
-    if (this.current !== null) return this.current
+    const runner = this.runner ?? this.serving?.runner ?? null
+    if (runner !== null) return runner
     throw new GossipError(
       'ERR_CLOSED',
       'the follow graph has no open store; nothing was changed. Call it once its store has loaded.'

@@ -71,7 +71,7 @@ function ourScript(chat: Chat, opening: string): string {
       const { store, ready } = await open(isOnline, { journal: 'bob', parts: { query }, options: () => ({ newestFirst: true }) })
       if (isOnline) {
         const newest = store.query({ prefix: 'chat/', descending: true, limit: 30 })
-        const render = () => show(newest.value.rows.map(({ name }) => name), startedAt)
+        const render = () => show(newest.valueSoFar.rows.map(({ name }) => name), startedAt)
         newest.subscribe(render)
         render()
         await ready()

@@ -29,7 +29,7 @@ function scriptOf(pub: Pub): string {
       if (found !== wanted) throw new Error('the page has ' + found + ' ' + what + ' instead of ' + wanted)
     }
     async function show(view) {
-      view.subscribe(() => view.value)
+      view.subscribe(() => view.valueSoFar)
       return (await view.ready()).length
     }
     async function start(connect) {

@@ -54,7 +54,7 @@ export function live(draw) {
   let isDue = false
   function read(handle) {
     stops.push(handle.subscribe(drawSoon))
-    return handle.value
+    return 'valueSoFar' in handle ? handle.valueSoFar : handle.value
   }
   function drawSoon() {
     if (isDue) return

@@ -112,11 +112,17 @@ export class Club {
     await this.membership.join()
   }
 
-  /** Says what an identity is to the club. List the keys of `graph.value` that are a `member` to show its people. */
+  /**
+   * Says what an identity is to the club. List the keys of `graph.value` that are a `member` to show its people.
+   *
+   * @throws Refusal `not-loaded` while this tab has no store.
+   */
   roleOf(identity: string): 'member' | 'pub' | 'removed' | 'deleted' | 'stranger' {
+    const { session } = this.account
+    if (session === null) throw notLoaded()
     if (this.membership.isPub(identity)) return 'pub'
     if (this.membership.isRemoved(identity)) return 'removed'
-    if (this.account.session?.photoRows.isAccountDeleted(identity) === true) return 'deleted'
+    if (session.photoRows.isAccountDeleted(identity)) return 'deleted'
     return this.membership.isMember(identity) ? 'member' : 'stranger'
   }
 

@@ -115,7 +115,7 @@ export class ClubPhotos {
   #isGone(by: string, id: string): boolean {
     const { session, identity, graph } = this.#account
     if (!isIdentity(by) || session?.photoRows.isDeleted(by, id) === true) return true
-    return by !== identity && (graph.value.get(by) === -1 || this.#membership.isRemoved(by))
+    return by !== identity && (graph.valueSoFar.get(by) === -1 || this.#membership.isRemoved(by))
   }
 
   async #sweep(): Promise<void> {

@@ -4,7 +4,7 @@
 import { subscribeUntil, type Ending, type Subscribe } from '../../../lib/base/abort.js'
 import { misuse } from '../../../lib/base/errors.js'
 import { inspect, Shown } from '../../../lib/base/inspectable.js'
-import { flawIn, textOf } from '../../../lib/base/json.js'
+import { flawIn, frozen, textOf } from '../../../lib/base/json.js'
 import { parseJson } from '../../../lib/base/parse-json.js'
 import { ignore } from '../../../lib/base/pull.js'
 import { keepWith } from '../handle-cache.js'
@@ -29,7 +29,7 @@ export class Presence<Who, Input = Who> extends Shown {
     super()
   }
 
-  /** An entry for each host or client that is here, sorted by name. It is the same array until they change. */
+  /** An entry for each host or client that is here, sorted by name. It is the same frozen array until they change. */
   get value(): Presence<Who>['initial'] {
     this.refresh()
     return this.list
@@ -77,7 +77,7 @@ export class Presence<Who, Input = Who> extends Shown {
     const entries = this.roster.refresh()
     if (entries === this.entries) return
     this.entries = entries
-    this.list = Object.freeze(entries.flatMap(([name, text]) => {
+    this.list = frozen(entries.flatMap(([name, text]) => {
       const result = validate(this.schema, parseJson(text))
       return result.issues ? [] : [[name, result.value as Who] as const]
     }))

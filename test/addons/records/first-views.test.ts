@@ -10,7 +10,7 @@ import { heapAfterGc } from '../../support/gc.js'
 import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'
-import { countingSchema, fill, longRows, runTurn, titles } from './lists.js'
+import { countingSchema, fill, longRows, runTurn, titles, titlesSoFar } from './lists.js'
 import { playLongViewHistory } from './long-view-history.js'
 
 /** A scanned list. Thread `pN` has the rows N and N + 1,000, and so on. Only the oldest row is in no thread. */
@@ -55,7 +55,10 @@ test('answers the first thread from a few rows, and then builds the index withou
   const rows = thread.value
   clock.run(100)
   schema.reads = 0
-  t.deepEqual([posts.where('parent', null).count.value, posts.where('parent', 'p8').count.value, schema.reads], [1, 3, 0])
+  t.deepEqual(
+    [posts.where('parent', null).count.valueSoFar, posts.where('parent', 'p8').count.valueSoFar, schema.reads],
+    [1, 3, 0]
+  )
   t.equal(thread.value, rows, 'the end of the build changes no array')
 })
 
@@ -82,8 +85,8 @@ test('has the newest rows in a window at its first read, and the older ones when
   const { clock, posts } = start()
   const window = posts.where('parent', 'p99').newest(5)
   window.subscribe(() => {})
-  const heard = [titles(window)]
-  window.subscribe(() => heard.push(titles(window)))
+  const heard = [titlesSoFar(window)]
+  window.subscribe(() => heard.push(titlesSoFar(window)))
   for (let turn = 0; turn < 2; turn += 1) await runTurn(clock)
   t.deepEqual(heard, ['2099', '2099 1099 99'])
 })
@@ -102,7 +105,7 @@ for (const first of ['a ready', 'a count', 'a whole value'] as const) {
     const view = posts.where('parent', 'p7')
     if (first === 'a ready') await answer(view.newest(1).ready())
     else if (first === 'a whole value') t.equal(view.value.length, 3)
-    else while (view.count.value === undefined) await runTurn(clock)
+    else while (view.count.valueSoFar === undefined) await runTurn(clock)
     const [thread, roots] = [posts.where('parent', 'p8'), posts.where('parent', null)]
     t.deepEqual(
       [thread.count.value, titles(posts.where('parent', 'p9').newest(5)), titles(roots.newest(5))],
@@ -129,7 +132,7 @@ test('calls a subscriber when the oldest row leaves its view in any turn of the 
     const { clock, store, posts, answer } = start()
     const { count } = posts.where('parent', 'p1')
     const heard = [await answer(count.ready())]
-    count.subscribe(() => heard.push(count.value))
+    count.subscribe(() => heard.push(count.valueSoFar))
     for (let turn = 0; turn < turns; turn += 1) await runTurn(clock)
     store.register(`post/${'1'.padStart(29, '0')}1`).write({ parent: 'other' })
     clock.run(100)
@@ -149,7 +152,7 @@ test('calls a subscriber during a write when nobody has read its view', (t) => {
 test('reads only a slice of the rows in each turn when a render opens many views', async (t) => {
   const { clock, schema, posts } = start()
   const counts = Array.from({ length: 1_000 }, (_, i) => posts.where('parent', `p${i}`).count)
-  t.ok(counts.every((count) => count.value === undefined))
+  t.ok(counts.every((count) => count.valueSoFar === undefined))
   let readsMax = schema.reads
   for (let turn = 0; turn < 30; turn += 1) {
     schema.reads = 0
@@ -157,7 +160,7 @@ test('reads only a slice of the rows in each turn when a render opens many views
     readsMax = Math.max(readsMax, schema.reads)
   }
   t.ok(readsMax < longRows / 4, `${readsMax} rows in one turn`)
-  t.equal(counts.reduce((sum, count) => sum + (count.value ?? NaN), 0), longRows - 1)
+  t.equal(counts.reduce((sum, count) => sum + (count.valueSoFar ?? NaN), 0), longRows - 1)
 })
 
 test('stops searching, and finishes the index, when an app reads many whole views at once', (t) => {

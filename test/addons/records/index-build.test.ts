@@ -36,7 +36,7 @@ function guessedOf(fields: string[], rowOf: (i: number) => Record<string, Json>,
   clock.run(100)
   return fields.filter((field) => {
     schema.reads = 0
-    return posts.where(field, null).count.value !== undefined && schema.reads === 0
+    return posts.where(field, null).count.valueSoFar !== undefined && schema.reads === 0
   })
 }
 
@@ -163,8 +163,8 @@ for (const when of ['before the build reads it', 'after the build has read it', 
     const posts = records(store, 'post/')
     posts.get('')
     const view = posts.where('isPinned', true)
-    const heard: unknown[] = [view.count.value]
-    view.count.subscribe(() => heard.push(view.count.value))
+    const heard: unknown[] = [view.count.valueSoFar]
+    view.count.subscribe(() => heard.push(view.count.valueSoFar))
     if (when === 'before the list hears of it') {
       aheadMs = 1_000
       t.equal(titles(view), '7')
@@ -187,7 +187,7 @@ test("shows the schema no other name's value when that has taken the cell of a r
   const posts = records(store, 'post/', { '~standard': { validate } })
   clock.settle()
   const { count } = posts.where('sort', 'post')
-  t.equal(count.value, undefined)
+  t.equal(count.valueSoFar, undefined)
   // After this write, the list hears of further changes only when the build has had its next slice.
   store.register(nameOf(rows.length)).write({ sort: 'post' })
   await whileWorkWaits(clock, () => {

@@ -234,3 +234,10 @@ test('resumes refused heartbeats when the host connects to a peer that allows th
   t.deepEqual([seenBy(strict), seenBy(bob)], [[], ['Ann']])
   t.end()
 })
+
+test('refuses a change in place of an entry', (t) => {
+  const place = presence<{ tags: string[] }>(storeAt(new Clock(), 'ann'), 'here/')
+  place.here({ tags: [] })
+  t.throws(() => place.value[0]?.[1].tags.push('away'), TypeError)
+  t.end()
+})

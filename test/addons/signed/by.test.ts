@@ -93,6 +93,8 @@ test('keeps readers apart when one modifies its Map, keeps an old one, or has a 
 
   const watched = pub.me.by(pub.register('like'))
   watched.subscribe(() => {})
+  t.throws(() => watched.value.clear(), TypeError, 'subscribers share one Map')
+  t.throws(() => Object.assign([...watched.value.values()][0] as object, { stars: -1 }), TypeError)
   const before = watched.value
   t.equal(watched.value, before)
   pub.register('like').write({ stars: 9 })

@@ -18,7 +18,7 @@ const textsOf = (store: Store, prefix?: `${string}/`): string => postsOf(store, 
 function newestSoFar(store: Store, count: number): readonly { text: string }[] {
   const window = postsOf(store).newest(count)
   window.subscribe(() => {})
-  return window.value
+  return window.valueSoFar
 }
 
 function start(machine: Machine): Store {

@@ -63,14 +63,15 @@ test('keeps its value and its subscribers from one store to the next', async (t)
   const sizes: number[] = []
   subscribe(() => sizes.push(graph.value.size))
   t.deepEqual(
-    [graph.value, thrown(() => graph.follow(bob.id)), thrown(() => graph.prune())],
-    [new Map(), 'ERR_CLOSED', 'ERR_CLOSED']
+    [graph.valueSoFar, ...[() => graph.value, () => graph.strays(), () => graph.follow(bob.id), () => graph.prune()].map(thrown)],
+    [new Map(), 'ERR_CLOSED', 'ERR_CLOSED', 'ERR_CLOSED', 'ERR_CLOSED']
   )
   const first = await storeOf(ann, graph, shelf)
   await graph.ready
   await until('the first call', () => sizes.length === 1)
   graph.follow(bob.id)
   const { value } = graph
+  t.throws(() => (value as Map<string, number>).delete(bob.id), TypeError, 'a change in place would unfollow without a write')
   await first.close()
   t.deepEqual([graph.value === value, thrown(() => graph.follow(carl.id))], [true, 'ERR_CLOSED'])
   const second = await storeOf(ann, graph, shelf)

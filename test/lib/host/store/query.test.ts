@@ -29,9 +29,9 @@ function fill(store: Store, prefix: string, count: number): void {
 
 /** Runs the scan of a query, and returns its page. */
 function settled<Value>(clock: Clock, handle: LiveQuery<Value>): Page<Value> {
-  void handle.value
+  void handle.valueSoFar
   clock.run(0)
-  return handle.value
+  return handle.valueSoFar
 }
 
 test('lists names with their values by prefix and kind, and leaves out those without one', async (t) => {
@@ -116,18 +116,44 @@ test('calls a subscriber once a turn, and only when its page has changed', (t) =
   t.end()
 })
 
-test('keeps the last page, and is not coherent, while it scans again', (t) => {
+test('keeps the last page in valueSoFar while it scans again', (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'alpha')
   fill(store, 'votes/', 15_000)
   const handle = store.query({ ...top, limit: 1 })
   handle.subscribe(() => {})
-  t.deepEqual(handle.read(), { coherent: false, value: { rows: [], next: null } }, 'the first scan takes several turns')
+  t.deepEqual(handle.valueSoFar, { rows: [], next: null }, 'the first scan takes several turns')
   const first = settled(clock, handle)
   for (let i = 14_000; i < 15_000; i += 1) store.delete({ kind: 'counter', name: `votes/${i}` })
-  t.deepEqual(handle.read(), { coherent: false, value: first })
+  t.equal(handle.valueSoFar, first)
   clock.run(0)
-  t.deepEqual([handle.read().coherent, pairsOf(handle.value)], [true, 'votes/13999=14000'])
+  t.equal(pairsOf(handle.valueSoFar), 'votes/13999=14000')
+  t.end()
+})
+
+test('has the right page at each read of a large store, also when many rows have just gone', (t) => {
+  const clock = new Clock()
+  let aheadMs = 0
+  const store = storeAt(clock, 'alpha', { now: () => clock.date() + aheadMs })
+  for (let i = 0; i < 6_000; i += 1) store.counter(`votes/a${i}`).increment(i + 2, { expire: store.now() + 1_000 })
+  store.counter('votes/b').increment()
+  const handles = [store.query({ prefix: 'votes/', limit: 1 }), store.query({ ...top, limit: 1 })]
+  const heard: string[] = []
+  handles[0]?.subscribe(() => heard.push('by name'))
+  t.deepEqual(handles.map((handle) => pairsOf(handle.value)), ['votes/a0=2', 'votes/a5999=6001'])
+  clock.run(0)
+  t.deepEqual(heard, ['by name'], 'a subscriber hears of a search that a read has finished')
+  aheadMs = 2_000
+  t.deepEqual(handles.map((handle) => pairsOf(handle.read().value)), ['votes/b=1', 'votes/b=1'])
+  t.end()
+})
+
+test('refuses a change in place of a page, which equal queries share', (t) => {
+  const store = createStore({ host: 'alpha' })
+  store.register('cart').write(['tea'])
+  const { rows } = store.query<string[]>({ kind: 'register' }).value
+  t.throws(() => rows.pop(), TypeError)
+  t.throws(() => rows[0]?.value.push('wine'), TypeError)
   t.end()
 })
 
@@ -135,7 +161,7 @@ test('throws ERR_FULL beyond rankingsMax, and counts equal queries once', async 
   const store = createStore({ host: 'alpha', limits: { rankingsMax: 2 } })
   const subscribe = (limit: number): () => void => store.query({ ...top, limit }).subscribe(() => {})
   const stops = [subscribe(1), subscribe(2), subscribe(1)]
-  t.equal(thrown(() => subscribe(3)), 'ERR_FULL')
+  t.deepEqual([thrown(() => subscribe(3)), thrown(() => store.query(top).value)], ['ERR_FULL', 'ERR_FULL'])
   t.equal(await store.query(top).ready().catch(({ code }: { code: string }) => code), 'ERR_FULL')
   stops[1]?.()
   for (let limit = 3; limit < 9; limit += 1) t.deepEqual((await store.query({ ...top, limit }).ready()).rows, [])
@@ -200,12 +226,12 @@ test('agrees with a scan of an unindexed peer after random writes, deletions and
   ]
   const handles = asked.map((one) => store.query(one))
   const told = handles.map((handle) => handle.initial)
-  handles.forEach((handle, i) => handle.subscribe(() => (told[i] = handle.value)))
+  handles.forEach((handle, i) => handle.subscribe(() => (told[i] = handle.valueSoFar)))
   const faults: string[] = []
   for (let round = 0; round < 25; round += 1) {
     for (let i = 0; i < 400; i += 1) if (![null, 'ERR_EXPIRED'].includes(thrown(write))) faults.push('a write threw')
     const prefixes = Array.from({ length: 6 }, () => nameOf().slice(0, 1 + below(5)))
-    for (const prefix of prefixes) void store.query({ prefix, limit: 1 }).value
+    for (const prefix of prefixes) void store.query({ prefix, limit: 1 }).valueSoFar
     // Writes fall between the slices of the scans. Sweeps need some milliseconds.
     clock.run(100)
     const all = peer.names()
