@@ -12,8 +12,8 @@ const { who, text } = form.elements
 
 /** Calls `show` with the value of a handle, now and after each change. */
 function watch(handle, show) {
-  handle.subscribe(() => show(handle.value))
-  show(handle.value)
+  handle.subscribe(() => show(handle.valueSoFar))
+  show(handle.valueSoFar)
 }
 
 function element(tag, textContent, ...children) {

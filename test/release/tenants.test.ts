@@ -25,7 +25,7 @@ forEachRelease('rooms with a client', (project, version) => {
     client.counter('n').subscribe(() => {})
     client.counter('n').increment(10)
     await client.settled()
-    await until('the client had the count', () => client.counter('n').value === 11)
+    await until('the client had the count', () => client.counter('n').read().value === 11)
     t.equal(await site.count('a'), 11)
   })
 })

@@ -308,7 +308,10 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
     checkName('a prefix', prefix, 0)
     checkName('a cursor', after ?? '', 0, cursorBytesMax)
     const topic: Topic = [kind, prefix, limit + 1, { order, descending, after }]
-    return this.shared(topic, () => new LiveQuery(topic, selection, this.replicator, (...args) => this.wait('ready', ...args)))
+    return this.shared(
+      topic,
+      () => new LiveQuery(topic, selection, this.replicator, (...args) => this.wait('ready', ...args), this.time)
+    )
   }
 
   /**
@@ -362,12 +365,14 @@ export class Client<S extends Schema = Schema> extends Emitter<ClientEvents> {
   }
 
   /**
-   * Resolves once the client is connected, and the server has sent all subscribed values.
+   * Resolves once the client is connected, and the server has sent all subscribed values. From then on, a
+   * handle's `value` is one that the server has sent, or throws.
    *
    * Rejects with `ERR_TIMEOUT`, `ERR_CLOSED` or the reason of `signal`, and with `ERR_OPTION` if the client cannot dial.
    */
-  ready(options: WaitOptions = {}): Promise<void> {
-    return this.wait('ready', options, () => this.replicator.isAnswered)
+  async ready(options: WaitOptions = {}): Promise<void> {
+    await this.wait('ready', options, () => this.replicator.isAnswered)
+    this.replicator.noteReady()
   }
 
   /**

@@ -4,6 +4,7 @@
  * Both ask the server for one row more than they show. That row tells them whether more follows.
  */
 import { compareIn, cursorOf, type Page, type Position, type Selection } from '../../../lib/base/query.js'
+import type { Time } from '../../../lib/base/time.js'
 import { listOrder, type Kind, type Row, type Topic } from '../../../lib/protocol/wire/client-messages.js'
 import type { WaitOptions } from './client.js'
 import { Value, type Reading, type ValueContext } from './value-handles.js'
@@ -15,20 +16,25 @@ export class List<T, Name extends string = string> extends Value<[name: Name, va
     super(prefix, [kind, prefix, last + 1, listOrder], context, [], (rows) => rows.slice(-last).map((row) => [row[0], row[2]]))
   }
 
-  /** Whether earlier names are left out. */
+  /** Whether earlier names are left out. Throws like `value`. */
   get more(): boolean {
-    void this.value
+    this.checkReadable()
+    return this.hasMoreSoFar
+  }
+
+  private get hasMoreSoFar(): boolean {
+    void this.valueSoFar
     return this.rows.size > this.last || this.merged.length > this.last
   }
 
-  /** Returns the value, whether the server keeps it current, and `more`. */
+  /** Returns `valueSoFar` as `value`, whether the server keeps it current, and `more`. */
   override read(): Reading<[name: Name, value: T][]> & { more: boolean } {
-    return { ...super.read(), more: this.more }
+    return { ...super.read(), more: this.hasMoreSoFar }
   }
 
   /** @internal */
   protected override get text(): string {
-    return `${this.more}${super.text}`
+    return `${this.hasMoreSoFar}${super.text}`
   }
 }
 
@@ -39,9 +45,17 @@ type Wait = (options: WaitOptions, isDone: () => boolean) => Promise<void>
 export class LiveQuery<T, Name extends string = string> extends Value<Page<T, Name>> {
   /** The calls of `ready` that are pending. They report a refusal, so the client need not. */
   private waits = 0
+  /** Whether `ready` has resolved in this turn. Its page is still current then, although nobody subscribes. */
+  private isJustFetched = false
 
   /** @internal */
-  constructor(topic: Topic, selection: Selection, context: ValueContext, private readonly wait: Wait) {
+  constructor(
+    topic: Topic,
+    selection: Selection,
+    context: ValueContext,
+    private readonly wait: Wait,
+    private readonly time: Time
+  ) {
     super(topic[1], topic, context, { rows: [], next: null }, (merged) => pageFrom(merged, this.rows, selection))
   }
 
@@ -57,11 +71,18 @@ export class LiveQuery<T, Name extends string = string> extends Value<Page<T, Na
     try {
       await this.wait(options, () => this.isCurrent || this.refusal !== null)
       if (this.refusal !== null) throw this.refusal
+      this.isJustFetched = true
+      this.time.after(0, () => this.isJustFetched = false)
       return this.value
     } finally {
       this.waits -= 1
       stop()
     }
+  }
+
+  /** @internal */
+  protected override get isReadable(): boolean {
+    return this.isJustFetched || super.isReadable
   }
 
   /** @internal */

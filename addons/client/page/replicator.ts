@@ -65,6 +65,7 @@ export class Replicator implements ValueContext {
   /** Whether the server has answered all that the client asked when it connected, and is not `isPartial`. */
   isCoherent = false
   isPartial = false
+  isReliedOn = false
   readonly clock: ServerClock
   readonly outbox: WriteOutbox
   readonly link: ServerLink | null
@@ -136,6 +137,11 @@ export class Replicator implements ValueContext {
   /** Whether the server has answered all subscriptions. */
   get isAnswered(): boolean {
     return this.link?.hello != null && this.#subscriptions.isAnswered
+  }
+
+  /** Notes that the client's `ready` has resolved. */
+  noteReady(): void {
+    this.isReliedOn = true
   }
 
   /** Whether the first `added` writes are answered. A suspended page has left its writes to `keep`. */

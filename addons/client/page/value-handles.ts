@@ -5,7 +5,7 @@
 import { subscribeUntil, type Cleanups, type Ending, type Subscribe } from '../../../lib/base/abort.js'
 import { countBefore } from '../../../lib/base/binary-search.js'
 import { misuse, shownWrong, wrongOption, type GossipError } from '../../../lib/base/errors.js'
-import { flawIn, isObject, textOf, type Json } from '../../../lib/base/json.js'
+import { flawIn, frozen, isObject, textOf, type Json } from '../../../lib/base/json.js'
 import { Shown } from '../../../lib/base/inspectable.js'
 import { runUnnested } from '../../../lib/base/non-reentrant.js'
 import { checkKeys } from '../../../lib/base/check-keys.js'
@@ -41,6 +41,9 @@ export interface ValueContext {
   readonly pending: PendingWriteIndex
   /** Whether the server has said that it may lack data. */
   readonly isPartial: boolean
+  /** Whether the client's `ready` has resolved, so that the program relies on what it reads. */
+  readonly isReliedOn: boolean
+  readonly isClosed: boolean
   readonly cleanups: Cleanups
   /** Called before the first subscription of a handle, and after its last. */
   watch(value: Value<unknown>, isWatched: boolean): void
@@ -59,6 +62,8 @@ export class Value<T> extends Shown {
   isCurrent = false
   /** @internal Why the server does not serve the subscription on the current connection. */
   refusal: GossipError | null = null
+  /** Whether the server has answered the latest subscription, on any connection. */
+  private isAnswered = false
   /** The server's last rows, by name. */
   protected readonly rows = new Map<string, Row>()
   /** The last stamps of registers with unanswered writes. An older write stays hidden when its row leaves a list. */
@@ -83,13 +88,40 @@ export class Value<T> extends Shown {
     private readonly compute: (rows: Row[]) => unknown
   ) {
     super()
+    frozen(initial)
   }
 
   /**
-   * The current value. It is the same object until it changes, so do not modify it. The server
-   * sends values only while there is a subscription.
+   * The current value. It is the same frozen object until it changes. Subscribe first, because the server
+   * sends only subscribed values. To wait for the server's answer, await the client's `ready` after that.
+   *
+   * @throws GossipError `ERR_OPTION` without a subscription. Once you have awaited the client's `ready`,
+   * it also throws until the server has answered the subscription.
    */
   get value(): T {
+    this.checkReadable()
+    return this.valueSoFar
+  }
+
+  /** @internal Before the first `ready`, a subscriber reads what it has so far, as it does at a store that is not in sync yet. */
+  protected get isReadable(): boolean {
+    const { topic, refusal, context: { isClosed, isReliedOn } } = this
+    const isSubscribed = this.listeners.size > 0
+    if (topic === null) return true
+    return this.isAnswered ? isSubscribed || isClosed : isSubscribed && !isReliedOn && refusal === null
+  }
+
+  /** @internal */
+  protected checkReadable(): void {
+    if (this.isReadable) return
+    throw this.refusal ?? misuse(
+      `the server has not sent "${this.name}": call its subscribe, then await the client's ready(), and then read it. ` +
+        'A view that is drawn again by its listener can read valueSoFar instead'
+    )
+  }
+
+  /** Like `value`, but it never throws. Until the server has answered, it is `initial` with the unanswered writes. */
+  get valueSoFar(): T {
     const { cached, topic, context: { version, lastWrite } } = this
     if (cached?.version === version && topic !== null) return cached.value
     if (cached?.version !== version - 1 || lastWrite === null || topic === null) this.mergeAll()
@@ -100,18 +132,18 @@ export class Value<T> extends Shown {
     }
     const fresh = this.compute(this.merged) as T
     const text = JSON.stringify(fresh) as string | undefined
-    this.cached = { version, text, value: cached && cached.text === text ? cached.value : fresh }
+    this.cached = { version, text, value: cached && cached.text === text ? cached.value : frozen(fresh) }
     return this.cached.value
   }
 
-  /** Returns the value, and whether the server keeps it current. */
+  /** Returns `valueSoFar` as `value`, and whether the server keeps it current. */
   read(): Reading<T> {
-    return readingOf(this.isCurrent && !this.context.isPartial, this.value)
+    return readingOf(this.isCurrent && !this.context.isPartial, this.valueSoFar)
   }
 
   /** @internal */
   [Symbol.toPrimitive](hint: string): unknown {
-    return primitiveOf(this, hint)
+    return hint === 'string' && !this.isReadable ? JSON.stringify(this) : primitiveOf(this, hint)
   }
 
   /** The value that `JSON.stringify` shows: the name and the result of `read`. */
@@ -135,6 +167,7 @@ export class Value<T> extends Shown {
     const own = (): void => listener()
     if (listeners.size === 0) {
       context.watch(this, true)
+      this.isAnswered = this.isCurrent
       this.toldText = this.text
     }
     listeners.add(own)
@@ -151,6 +184,7 @@ export class Value<T> extends Shown {
   /** @internal */
   setCurrent(isCurrent: boolean, refusal: GossipError | null = null): void {
     this.isCurrent = isCurrent
+    this.isAnswered ||= isCurrent
     this.refusal = refusal
   }
 
@@ -208,7 +242,7 @@ export class Value<T> extends Shown {
 
   /** @internal Differs whenever the listeners should be called. */
   protected get text(): string | undefined {
-    void this.value
+    void this.valueSoFar
     return this.cached?.text
   }
 
@@ -287,17 +321,19 @@ export class Elements extends Value<string[]> {
   private readonly elements = new ShownSet(this.initial)
 
   /** @internal */
-  override get value(): string[] {
-    return this.shown.toArray()
+  override get valueSoFar(): string[] {
+    return Object.freeze(this.shown.toArray()) as string[]
   }
 
-  /** The number of elements in `value`. */
+  /** The number of elements in `value`. Throws like `value`. */
   get size(): number {
+    this.checkReadable()
     return this.shown.size
   }
 
-  /** Whether `value` has an element. */
+  /** Whether `value` has an element. Throws like `value`. */
   has(element: string): boolean {
+    this.checkReadable()
     return this.shown.has(element)
   }
 

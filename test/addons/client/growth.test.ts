@@ -74,7 +74,7 @@ test(`shows each write to a set, and calls the listener exactly if the set has c
   const { client } = world.page()
   const set = client.set('x')
   const faults: string[] = []
-  let told = set.value
+  let told = set.initial
   set.subscribe(() => {
     if (String(set.value) === String(told)) faults.push(`a call for ${String(told)}`)
     told = set.value

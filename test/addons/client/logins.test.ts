@@ -51,7 +51,7 @@ test("reports a user's writes, and sends only the next user's, when that one log
     [made, page.told('refused'), page.told('unsure')],
     [['bob own'], ['refused unsent ERR_RIGHT'], ['unsure sent,sent']]
   )
-  t.deepEqual([page.client.counter('unsent').value, page.client.status.value.pending], [0, 0])
+  t.deepEqual([page.client.counter('unsent').valueSoFar, page.client.status.value.pending], [0, 0])
 })
 
 test('reports the replaced writes to a register too when another user logs in', async (t) => {

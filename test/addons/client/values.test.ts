@@ -30,8 +30,8 @@ test('shows a write at once, calls only the listeners of its name, and never jum
 })
 
 test('compares a handle and its results as the value when that is a number', async (t) => {
-  const { page: { client } } = await sceneOf()
-  const [counter, register] = [client.counter('x'), client.register('x')]
+  const { page, page: { client } } = await sceneOf()
+  const [counter, register] = [page.watch(client.counter('x')), page.watch(client.register('x'))]
   t.deepEqual([counter.increment(3), counter.decrement(), counter, register.write(7), register].map(Number), [3, 2, 2, 7, 7])
 })
 
@@ -264,7 +264,10 @@ test('dials nothing while a server renders', async (t) => {
     createClient({ connect: 'wss://site.test', WebSocket: Socket })
   ]
   byPath.counter('x').subscribe(() => {})
-  t.deepEqual([byUrl.counter('x').value, byUrl.list('a').value, byUrl.status.value], [0, [], { coherent: false, pending: 0 }])
+  t.deepEqual(
+    [byUrl.counter('x').valueSoFar, byUrl.list('a').valueSoFar, byUrl.status.value],
+    [0, [], { coherent: false, pending: 0 }]
+  )
   t.deepEqual([await codeOf(byPath.ready()), dials], ['ERR_OPTION', 0])
 })
 
@@ -273,7 +276,7 @@ test('refuses a write with keep outside of a page, unless the client dials nothi
   const [rendering, app] = [createClient(options), createClient({ ...options, connect: 'wss://site.test' })]
   t.equal(rendering.counter('views').increment().value, 1)
   t.throws(() => app.counter('sales').increment(), { code: 'ERR_OPTION' })
-  t.deepEqual([app.counter('sales').value, app.status.value.pending], [0, 0], 'nothing was changed')
+  t.deepEqual([app.counter('sales').valueSoFar, app.status.value.pending], [0, 0], 'nothing was changed')
   await Promise.all([rendering.on('unsure', () => {}).close(), app.close()])
 })
 

@@ -16,7 +16,7 @@ test('keeps tenants apart, and holds a room only while it has clients', async (t
   const clients = await Promise.all(['a', 'a', 'b'].map((name) => site.ready(name)))
   for (const client of clients) client.counter('n').subscribe(() => {})
   for (const client of clients) client.counter('n').increment()
-  await until('all had the counts', () => clients.map((client) => client.counter('n').value).join() === '2,2,1')
+  await until('all had the counts', () => clients.map((client) => client.counter('n').valueSoFar).join() === '2,2,1')
   await site.until({ clients: 3, held: 2, loads: 2 })
   await Promise.all(clients.map((client) => client.settled().then(() => client.close())))
   await site.until({ clients: 0, held: 0, loaded: 0 })
@@ -67,7 +67,7 @@ test("sends a client's write to a peer, and the peer's to the client", async (t)
   const clients = [await site.ready('a'), await other.ready('a')]
   for (const client of clients) client.counter('n').subscribe(() => {})
   for (const client of clients) client.counter('n').increment()
-  await until('both had both writes', () => clients.every((client) => client.counter('n').value === 2))
+  await until('both had both writes', () => clients.every((client) => client.counter('n').valueSoFar === 2))
   t.deepEqual([site.errors, other.errors], [[], []])
 })
 

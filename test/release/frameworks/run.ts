@@ -180,6 +180,64 @@ setUp('Vite with Vue, Svelte and Solid', async (t, project, port) => {
   }
 })
 
+setUp('React, Vue and Svelte with a client, rendered on a server', async (t, project) => {
+  project.write({
+    'svelte.js': blockWith('svelte/store'),
+    'vue.js': blockWith('onScopeDispose'),
+    'Calls.svelte': `<script>
+        import { toStore } from './svelte.js'
+        import { calls } from './app.js'
+        const value = toStore(calls)
+      </script><button>{$value}</button>`,
+    'compile.js': `import { readFileSync, writeFileSync } from 'node:fs'
+      import { compile } from 'svelte/compiler'
+      for (const generate of ['server', 'client'])
+        writeFileSync(\`svelte-\${generate}.js\`, compile(readFileSync('Calls.svelte', 'utf8'), { generate }).js.code)`,
+    'app.js': `import { createClient } from 'pull-gossip/client'
+      import { useValue as useInReact } from 'pull-gossip/react'
+      import { createElement } from 'react'
+      import { createSSRApp, h } from 'vue'
+      import { useValue } from './vue.js'
+      export const client = createClient({ connect: 'ws://${host}:8080/gossip' })
+      export const calls = client.counter('calls')
+      export const react = createElement(() => createElement('button', { onClick: () => calls.increment() }, useInReact(calls)))
+      export const vue = createSSRApp({ setup() { const value = useValue(calls); return () => h('button', value.value) } })`,
+    // The process ends only if nothing has subscribed.
+    'server.js': `import { renderToString } from 'react-dom/server'
+      import { render } from 'svelte/server'
+      import * as inVue from 'vue/server-renderer'
+      import { react, vue } from './app.js'
+      import Calls from './svelte-server.js'
+      const parts = { react: renderToString(react), vue: await inVue.renderToString(vue), svelte: render(Calls).body }
+      for (const [id, html] of Object.entries(parts)) console.log(\`<div id="\${id}">\${html}</div>\`)`,
+    // After ready(), the counter's value throws until the server has answered.
+    'main.js': `import { hydrateRoot } from 'react-dom/client'
+      import { hydrate } from 'svelte'
+      import { client, react, vue } from './app.js'
+      import Calls from './svelte-client.js'
+      await client.ready()
+      hydrateRoot(document.getElementById('react'), react)
+      vue.mount('#vue')
+      hydrate(Calls, { target: document.getElementById('svelte') })`
+  })
+  const node = await nodeFor(t, project)
+  await project.run('node compile.js')
+  const html = await project.run('node server.js')
+  t.deepEqual(html.match(/(?<=<button>)\d+/g), ['0', '0', '0'], 'renders on a server')
+  const { outputFiles: [script] } = await build({
+    entryPoints: [join(project.folder, 'main.js')],
+    define: { __VUE_OPTIONS_API__: 'true', __VUE_PROD_DEVTOOLS__: 'false', __VUE_PROD_HYDRATION_MISMATCH_DETAILS__: 'true' },
+    format: 'esm',
+    bundle: true,
+    write: false
+  })
+  const port = await served(t, {
+    '/': { type: 'text/html', text: `${icon}${html}<script type="module" src="/main.js"></script>` },
+    '/main.js': { type: 'text/javascript', text: script?.text ?? '' }
+  })
+  await checkSync(t, `http://${host}:${port}`, () => node.store.counter('calls').value)
+})
+
 setUp('Angular', async (t, project, port) => {
   const options = {
     browser: 'main.ts',

@@ -71,7 +71,7 @@ test('prints the value when a handle or a result is put into a text, also after 
 test("prints a client's handles when nobody has subscribed to them", async (t) => {
   const client = createClient({ connect: () => new Promise<string>(() => {}) })
   const [counter, set] = [client.counter('n'), client.set('s')]
-  const line = '0 {"name":"s","coherent":false,"value":[]}'
+  const line = '{"name":"n","coherent":false,"value":0} {"name":"s","coherent":false,"value":[]}'
   t.equal(format('%s %s', counter, set), line)
   await client.close()
   t.equal(format('%s %s', counter, set), line)
