@@ -143,11 +143,11 @@ export class SlidingWindow extends Listenable<WindowKind, number> {
    * @throws GossipError `ERR_OPTION` if `n` is not a whole number above zero; `ERR_RANGE`,
    * `ERR_FULL`, `ERR_CLOSED`. Nothing is changed then.
    */
-  add(given?: number): Reading<number> {
-    const n = arguments.length === 0 ? 1 : this.checked(given)
+  add(n?: number): Reading<number> {
+    const count = arguments.length === 0 ? 1 : this.checked(n)
     this.store.checkOpen()
     const now = this.store.replica.clock()
-    this.period(now).add(n, now)
+    this.period(now).add(count, now)
     return this.read()
   }
 
