@@ -52,6 +52,8 @@ export async function loadStore(
     const sliced: LoadOptions = { ...options, loader }
     const core = create(sliced)
     before.startState?.continueAlarms(core)
+    // The room learns only after its load whom it expects, so the sweep decides on its unsent writes.
+    core.replica.unsent.isWaiting = () => true
     return await before.clock.slicer.run(loader.load(() => new LoadedStore(core, before, options)))
   } catch (error) {
     // The first error says more than a failure to close.
@@ -132,6 +134,12 @@ export class LoadedStore {
   /** Whether this host has ever written to the room. */
   get hasOwnWrites(): boolean {
     return !ownWrites(this.core.replica).isEmpty
+  }
+
+  /** Whether the room keeps writes of this host that are over, until it has been in sync with a peer. */
+  get hasKeptWrites(): boolean {
+    const { lifetimes, own, unsent } = this.core.replica
+    return lifetimes.size > 0 && own.series.last(({ name }) => lifetimes.isOver(name) && unsent.keeps(name)) !== undefined
   }
 
   /** Whether the journal has deleted values, which a close removes. */

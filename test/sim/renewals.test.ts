@@ -53,7 +53,7 @@ const mutations: Record<string, [Patch, RegExp]> = {
     replace("how an export's header is checked", (real) =>
       function(header) {
         const { generation } = this['replica']
-        real.call(this, { ...header, version: exportVersionOf(generation), generation })
+        real.call(this, { ...header, version: exportVersionOf(generation, false), generation })
       }),
     /after a visit/
   ],

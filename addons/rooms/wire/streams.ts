@@ -183,6 +183,10 @@ export class Streams {
     if (this.#contacts.size === 0) return
     this.#watchPeers(name)
     this.reviewPeers(name)
+    // A peer with an equal digest gets no session, and only a session frees such writes.
+    const room = this.#context.cache.find(name)
+    if (room === undefined || room.peerVisits === 0 || room.store?.hasKeptWrites !== true) return
+    for (const end of this.#wanting) end.news(name)
   }
 
   /** Begins the sessions of a room that the application has opened, at once: it may write and close in this turn. */

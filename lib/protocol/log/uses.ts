@@ -5,34 +5,38 @@
  * `expire`. Spans that overlap are one use. Only the cells of a live use count, so an expiry needs no reset.
  *
  * A cell without a start begins at 0. If it has no expiry either, it belongs to the first use.
+ *
+ * Most names have one use, from `Expiry.lastStart` to their expiry. Only the others have a list.
  */
 import { countBefore } from '../../base/binary-search.js'
 import type { Change } from './change.js'
 import { momentOf } from './expire-time.js'
 import type { Name } from './names.js'
 
-/** `heardAt` is when the last of its cells was stored. */
+/** `heardAt` is when a peer last sent one of its cells; 0 if none has since the start. */
 export type Use = { from: number; to: number; heardAt: number }
 
 export class Uses {
-  /** Oldest first. None overlap. */
-  list: Use[] = []
-  /** The part at which this host has last counted. */
-  ownPart = ''
-  /** The `endedAt` of which listeners know. */
+  /** Oldest first. None overlap. The last one ends before the name does while the cell that has extended it is missing. */
+  readonly list: Use[] = []
+  /** The `endedAt` of which listeners know; -1 after uses were joined. */
   reportedAt = 0
 
-  constructor(private readonly clock: () => number) {}
+  constructor(readonly clock: () => number) {}
 
-  add(from: number, to: number): void {
+  /** Adds a span. Returns whether it has joined a use that had ended to a later one. */
+  add(from: number, to: number, heardAt: number): boolean {
     const { list } = this
     const first = countBefore(list, (one) => one.to <= from)
-    const count = countBefore(list, (one) => one.from < to) - first
-    const use = count === 0 ? { from, to, heardAt: 0 } : list[first] as Use
-    use.from = Math.min(from, use.from)
-    use.to = Math.max(to, list[first + count - 1]?.to ?? to)
-    use.heardAt = this.clock()
-    if (count !== 1) this.list = list.toSpliced(first, count, use)
+    const joined = list.slice(first, countBefore(list, (one) => one.from < to))
+    const use = { from, to, heardAt }
+    for (const one of joined) {
+      use.from = Math.min(use.from, one.from)
+      use.to = Math.max(use.to, one.to)
+      use.heardAt = Math.max(use.heardAt, one.heardAt)
+    }
+    list.splice(first, joined.length, use)
+    return joined.length > 1 && (joined[0] as Use).to <= this.clock()
   }
 
   /**
@@ -41,8 +45,8 @@ export class Uses {
    */
   shownFrom(end: number): number {
     const { list } = this
-    const last = list.at(-1) as Use
-    if (list.length === 1 && (last.from === 0 || last.to >= end)) return 0
+    // Cells without a start need not have the expiry that they are kept for.
+    if (list.length === 1 && list[0]?.from === 0) return 0
     const now = Math.min(this.clock(), end - 1)
     return countBefore(list, ({ to }) => to <= now)
   }
@@ -50,7 +54,9 @@ export class Uses {
 
 /** The start of the use that a name shows; 0 for a name without uses, and undefined if it shows none. */
 export function startOf({ expiry }: Name): number | undefined {
-  return expiry?.uses == null ? 0 : expiry.uses.list[expiry.uses.shownFrom(momentOf(expiry.expire))]?.from
+  if (expiry?.uses == null) return expiry?.lastStart ?? 0
+  const { uses, uses: { list } } = expiry
+  return list.length === 0 ? 0 : list[uses.shownFrom(momentOf(expiry.expire))]?.from
 }
 
 /** The end of the last use that a name no longer shows; 0 if it shows all its cells. */
@@ -67,4 +73,12 @@ export function outlasts({ expire }: Pick<Change, 'expire'>, at: number): boolea
 export function shownCells(name: Name): Change[] {
   const at = endedAt(name)
   return name.cells().filter((cell) => outlasts(cell, at))
+}
+
+/** The cells of the uses of a name that had ended at that time. */
+export function cellsEndedBy(name: Name, at: number): Change[] {
+  const { expiry } = name
+  if (expiry === null) return []
+  const to = (expiry.uses?.list ?? [{ to: momentOf(expiry.expire) }]).findLast((use) => use.to <= at)?.to
+  return to === undefined ? [] : name.someCells(Infinity, (cell) => !outlasts(cell, to))
 }

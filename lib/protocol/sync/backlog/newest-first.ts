@@ -33,9 +33,10 @@ export type Round = (author: Author, have: Seq) => Seq
 /**
  * Whether a change may overtake earlier ones of its author. An event may not: buffers drop events in
  * order of arrival. Inside a box, only its part and its expiry show that a change may be an event.
+ * A part that tells the start of a use is not an event's.
  */
 export function canLead({ part, expire }: Change): boolean {
-  return part === '' || expire === null
+  return part === '' || expire === null || part.startsWith('@')
 }
 
 /**

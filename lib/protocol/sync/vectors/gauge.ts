@@ -3,6 +3,9 @@
  *
  * A host that cannot read a change cannot refuse its stamp, nor say what is history. With these
  * figures, the writer does both itself.
+ *
+ * Other peers get only the time, and only while this host holds a value with an expiry. A peer whose clock is
+ * ahead then begins no new use of a value that has not expired here (sync/peer-clock.ts).
  */
 import type { Have } from '../../wire/message.js'
 import type { Session } from '../session.js'
@@ -19,17 +22,18 @@ export class GaugeSender {
 
   constructor(private readonly session: Session) {}
 
-  /** Adds the field `gauge` to a `have`, if it is due. Only a peer that may read all gets a gauge. */
+  /** Adds the field `gauge` or `now` to a `have`, if it is due. Only a peer that may read all gets a gauge. */
   tell(have: Have): void {
     const { session, session: { replica } } = this
     const getsGauge = session.peer?.greeting.features.has(gaugeFeature) === true && session.options.send && !session.withholds
-    if (session.signed !== null || !getsGauge) return
+    if (session.signed !== null || (!getsGauge && replica.lifetimes.size === 0)) return
     const { clock, quota: { bytes }, limits: { bytesMax } } = replica
     const now = Math.floor(clock())
-    const hasGrown = Math.abs(bytes - this.toldBytes) >= stepShare * bytesMax
+    const hasGrown = getsGauge && Math.abs(bytes - this.toldBytes) >= stepShare * bytesMax
     if (Math.abs(now - this.toldAt) < stepMs && !hasGrown) return
     this.toldAt = now
     this.toldBytes = bytes
-    have.gauge = [now, Math.ceil(bytes), bytesMax]
+    if (getsGauge) have.gauge = [now, Math.ceil(bytes), bytesMax]
+    else have.now = now
   }
 }

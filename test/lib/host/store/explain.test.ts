@@ -62,7 +62,7 @@ test('lists the cells of a name, and the connected hosts that hold or lack each'
       phase: 'live',
       expire,
       cells: [
-        { author: α, seq: 2, part: '', expire, body: [5, 0], heldBy: ['β'], lackedBy: ['deaf'], pending },
+        { author: α, seq: 2, part: `@${clock.epoch + 500}.2`, expire, body: [5, 0], heldBy: ['β'], lackedBy: ['deaf'], pending },
         { author: β, seq: 2, part: '', expire: null, body: [0, 2], heldBy: ['β'], lackedBy: ['deaf'], pending }
       ],
       refused: []

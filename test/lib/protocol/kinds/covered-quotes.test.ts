@@ -139,7 +139,9 @@ for (const first of ['increment', 'extend', 'reset', 'delete'] as const) {
     step(() => t.equal(counter.increment(7).value, 7))
     step(() => link(away, hub), 300_000)
     t.deepEqual(values(), [7, 7, 7, 7])
-    t.deepEqual([...seen].filter((value) => value !== 0), [7], 'no other value is shown meanwhile')
+    // `extend` begins a use with a new cell, so the hub's old cell comes back too, and may arrive before its quote.
+    const allowed = first === 'extend' ? [0, 5 + 7] : [0]
+    t.deepEqual([...seen].filter((value) => !allowed.includes(value)), [7], 'no other value is shown meanwhile')
     t.end()
   })
 }

@@ -43,14 +43,23 @@ class Pair {
 
 /** A host counts, is confirmed, and has a clock that is three hours ahead for a second: when it starts anew, or while it runs. */
 function ahead(
-  { restarts, journaled }: { restarts: 'before' | 'after' | 'both' | 'never'; journaled: boolean }
+  { restarts, journaled }: { restarts: 'before' | 'after' | 'both' | 'never'; journaled: boolean },
+  hasStart: boolean
 ): (number | undefined)[] {
   const pair = new Pair(journaled)
   const { clock, peer } = pair
   const expire = clock.date() + hour
   let web = pair.begin()
-  let cut = link(web, peer)
-  web.counter('calls', { expire }).increment(100)
+  // A host that has expected its peer would keep its counts.
+  const streams = [web.createStream({ onEnd() {} }), peer.createStream({ onEnd() {} })] as const
+  join(...streams)
+  let cut = (): void => streams.forEach(({ source }) => source(true, () => {}))
+  // A counter that begins without an expiry has no start, so its author's next cell replaces the last one.
+  const count = (amount: number): void => {
+    web.counter('calls').increment(amount, hasStart ? { expire } : {})
+    web.counter('calls').extend(expire)
+  }
+  count(100)
   peer.counter('calls', { expire }).increment(50)
   clock.run(3_000)
   cut()
@@ -61,7 +70,7 @@ function ahead(
   clock.run(70_000)
   pair.aheadMs = 0
   if (restarts === 'after' || restarts === 'both') web = pair.begin()
-  web.counter('calls', { expire }).increment(1)
+  count(1)
   cut = link(web, peer)
   clock.run(10_000)
   cut()
@@ -69,12 +78,18 @@ function ahead(
 }
 
 test('keeps confirmed writes at the host and its peers after a clock was hours ahead', (t) => {
-  for (const restarts of ['before', 'after', 'both', 'never'] as const)
-    t.deepEqual(ahead({ restarts, journaled: true }), [151, 151], `with a journal, started anew: ${restarts}`)
-  t.deepEqual(ahead({ restarts: 'never', journaled: false }), [151, 151], 'without a journal')
+  for (const hasStart of [true, false]) {
+    for (const restarts of ['before', 'after', 'both', 'never'] as const)
+      t.deepEqual(ahead({ restarts, journaled: true }, hasStart), [151, 151], `with a journal, started anew: ${restarts}`)
+    t.deepEqual(ahead({ restarts: 'never', journaled: false }, hasStart), [151, 151], 'without a journal')
+  }
   const undo = plant([replace('whether names were dropped too early', () => () => false)])
   try {
-    t.notDeepEqual(ahead({ restarts: 'both', journaled: true }), [151, 151], 'detects a host that does not check its clock')
+    t.notDeepEqual(
+      ahead({ restarts: 'both', journaled: true }, false),
+      [151, 151],
+      'detects a host that does not check its clock'
+    )
   } finally {
     undo()
   }

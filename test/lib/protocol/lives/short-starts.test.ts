@@ -136,7 +136,11 @@ test('finds the planted bug: a write destroys the old value although the clock i
     const machine = new Machine()
     for (const [aheadMs, amount] of [[0, 100], [11 * hour, 1]] as const) {
       machine.aheadMs = aheadMs
-      machine.visit(1_000, (store) => write(store, amount))
+      machine.visit(1_000, (store) => {
+        // A counter that begins without an expiry has no start that would tell its uses apart.
+        store.counter('n').increment(amount)
+        store.counter('n').extend(store.now() + hour)
+      })
     }
     machine.aheadMs = 0
     return machine.begin().counter('n').value

@@ -259,7 +259,8 @@ test('a recreated name does not regain its old content, and a blocked name stays
     if (resting !== 'ERR_EXPIRED') return `it could be made anew: ${resting}`
     const again = begin()
     clock.run(200)
-    again.counter('x').increment(2, { expire: clock.date() + 1_000_000 })
+    again.counter('x').increment(2)
+    again.counter('x').extend(clock.date() + 1_000_000)
     clock.run(10)
     shelf.crash()
     return begin().counter('x').value

@@ -95,7 +95,7 @@ test('keeps its earlier counts when it counts offline in a counter that it takes
   t.end()
 })
 
-test("keeps an offline count when the hub has reset the host's expired counts meanwhile", (t) => {
+test('keeps an offline count when the hub has started the counter again meanwhile', (t) => {
   const pair = new Pair()
   pair.count(pair.edge, 1, 40 * minute)
   pair.count(pair.edge, 1, 25 * minute, 'other')
@@ -105,7 +105,7 @@ test("keeps an offline count when the hub has reset the host's expired counts me
   pair.count(pair.hub, 10, 20 * minute)
   pair.count(pair.edge, 1, second, 'other')
   pair.connect()
-  t.deepEqual([pair.values, pair.lives], [[120, 120], 1])
+  t.deepEqual([pair.values, pair.lives], [[120, 120], 0])
   t.end()
 })
 

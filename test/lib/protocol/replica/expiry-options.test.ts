@@ -126,8 +126,8 @@ test('keeps the expiry of a name and of its cell when a write sets none', (t) =>
     const said = stores.map((store) =>
       store.explain('n')[0]?.cells.map((cell) => [cell.author.split('~')[0], cell.expire]).sort()
     )
-    // A write that drops another author's value repeats that value's expiry.
-    const cells = kind === 'register' ? [['β', end]] : [['α', end], ['β', null]]
+    // Each cell tells until when its writer knew the name to be alive.
+    const cells = kind === 'register' ? [['β', end]] : [['α', end], ['β', end]]
     t.deepEqual(said, [cells, cells], `${kind}: what each said`)
     t.deepEqual(stores.map(expire), [end, end])
     goTo(clock, end)

@@ -123,15 +123,18 @@ test('ignores a change that was in transit while its name was dropped and create
   t.equal(store.counter('n').value, 1, 'where this host made it anew')
   hand.say({ s: 1, k: 'counter', q: [2], n: ['n'], c: [7], e: [[until, clock.date() + lifeMs]] })
   clock.run(100)
-  t.equal(store.counter('n').value, 8, 'a change whose sender knows the later end is taken')
+  t.equal(store.counter('n').value, 1, 'also if its sender knows the later end')
+  hand.say({ s: 1, k: 'counter', q: [3], n: ['n'], c: [7], e: [clock.date() + lifeMs] })
+  clock.run(100)
+  t.equal(store.counter('n').value, 8, 'but not if its writer has kept the name alive')
   t.end()
 })
 
-test('ignores an expired write at a host that has started since, because it may be of an earlier use', (t) => {
+test('ignores an expired write without a start at a host that has started since, because it may be of an earlier use', (t) => {
   const clock = new Clock()
   const a = mortal(clock, 'a')
   const until = clock.date() + lifeMs
-  a.counter('n', { expire: until }).increment()
+  a.counter('n').increment()
   a.counter('n').extend(until + 100 * newMs)
   goTo(clock, until + 3 * newMs)
   const b = mortal(clock, 'b')
@@ -143,22 +146,22 @@ test('ignores an expired write at a host that has started since, because it may 
   t.end()
 })
 
-test('repairs such a change by an audit when a restarted host mistook it for one of an earlier name', (t) => {
+test('gets such a change again from its writer when a restarted host mistook it for one of an earlier name', (t) => {
   const clock = new Clock()
   const a = mortal(clock, 'a')
   // This clock is behind, so the name is still held.
   const away = mortal(clock, 'away', { now: () => clock.date() - skewMsMax / 2 })
   const until = clock.date() + lifeMs
-  away.counter('n', { expire: until }).increment(5)
-  a.counter('n', { expire: until + 100 * newMs }).increment()
+  away.counter('n').increment(5)
+  away.counter('n').extend(until)
+  a.counter('n').increment()
+  a.counter('n').extend(until + 100 * newMs)
   goTo(clock, until + keptMs + 10)
   const b = mortal(clock, 'b')
   link(a, b)
   clock.run(100)
   link(b, away)
   clock.run(100)
-  t.equal(b.counter('n').value, 1, 'refused at first')
-  clock.run(60_000)
   t.deepEqual([a, b, away].map((store) => store.counter('n').value), [6, 6, 6])
   t.end()
 })

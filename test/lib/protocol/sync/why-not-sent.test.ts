@@ -145,11 +145,11 @@ reason('unfollowed', 'the peer of a signed store does not follow the author', (t
   t.deepEqual([pending(author), peer.counter('x').value], [[`${peer.host} unfollowed`], 0])
 })
 
-reason('origin', 'the peer sent a change that it had claimed was held here', (t, clock) => {
+reason('origin', 'the peer sent a second change under one seq', (t, clock) => {
   const store = storeAt(clock, 'α')
   const peer = meet(clock, store)
   peer.say({ s: [1, 'γ~1'], k: 'counter', q: [2], n: ['y'], c: [[1, 0]] }).say({ a: { 1: 2 }, u: 1, y: true })
-  peer.say({ s: 1, k: 'counter', q: [1], n: ['x'], c: [[1, 0]] })
+  peer.say({ s: 1, k: 'counter', q: [2], n: ['x'], c: [[1, 0]] })
   clock.run(100)
   t.deepEqual([pending(store), wasSent(peer.heard)], [['β origin'], false])
 })

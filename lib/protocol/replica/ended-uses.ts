@@ -1,0 +1,78 @@
+/**
+ * Drops the cells of a counter's or a set's earlier uses (log/uses.ts). The last use goes with the name (sweep.ts).
+ *
+ * An ended use stays as long as an expired name would, because a write that joins it to the next use may still
+ * arrive. It goes sooner if three uses have ended, or if the store is full.
+ */
+import { readQuoted } from '../kinds/counter-markers.js'
+import type { Change } from '../log/change.js'
+import type { Expiry } from '../log/name-expiry.js'
+import type { Name } from '../log/names.js'
+import { outlasts, type Use, type Uses } from '../log/uses.js'
+import { endsAt } from './lifetime.js'
+import type { Replica } from './replica.js'
+
+/** A name keeps at most so many uses before the one that it shows. */
+const endedUsesMax = 2
+
+/** When the oldest use of a name is over; `Infinity` unless the name shows a later one. */
+function overAtOf({ lifetimes }: Replica, { name, uses }: Expiry): number {
+  const ended = uses === null || uses.list.length < 2 ? 0 : uses.shownFrom(endsAt(name))
+  if (ended === 0) return Infinity
+  const { to } = uses?.list[0] as Use
+  return ended > endedUsesMax ? to : lifetimes.overAt(name.kind, to)
+}
+
+/** When the oldest use of a name may be dropped. Ask again when the use that the name shows has ended. */
+export function dropAtOf(replica: Replica, expiry: Expiry): number {
+  // The cell that joins a use to the next one may follow those that have just arrived.
+  const dueAt = Math.max(overAtOf(replica, expiry), expiry.uses?.list[0]?.heardAt ?? 0)
+  return replica.clockSetback.dropAt(dueAt + replica.limits.skewMsMax)
+}
+
+/** Drops up to `max` cells of the oldest use of a name, which must have ended. Returns how many. */
+export function dropOldestUse(replica: Replica, expiry: Expiry, max: number): number {
+  const { clock, clockSetback, lifetimes, sessions, writer } = replica
+  const [{ name }, { to }] = [expiry, (expiry.uses as Uses).list[0] as Use]
+  const overAt = Math.min(overAtOf(replica, expiry), clock())
+  // A box without an expiry may be the quote of a later use.
+  const dropped = name.someCells(max, (cell) => !outlasts(cell, to) && lifetimes.startOf(cell) < to)
+  sessions.fastClocks.dropped(to, overAt)
+  writer?.keepOwner()
+  for (const cell of dropped) {
+    clockSetback.note(cell.author, overAt)
+    replica.drop(cell, true)
+  }
+  if (dropped.length < max) {
+    lifetimes.forgetOldestUse(expiry)
+    dropStrayQuotes(replica, name)
+  }
+  return dropped.length
+}
+
+/** Call after a change was stored. If it has taken the space of ended uses (`Quota.exceeded`), they go now. */
+export function makeSpaceInName(replica: Replica, { author, name: { expiry } }: Change): void {
+  if (expiry?.uses == null || replica.quota.fillOf(author) <= 1) return
+  while (overAtOf(replica, expiry) < Infinity) dropOldestUse(replica, expiry, Infinity)
+}
+
+/**
+ * Drops the quotes of a counter's dropped uses, also those that have arrived since. A quote without a start
+ * or an expiry stays, because it may be needed for a counter that lasts (kinds/counter-markers.ts).
+ */
+export function dropStrayQuotes(replica: Replica, name: Name): void {
+  const { markers, expiry } = name
+  if (markers === undefined || expiry === null || !name.kind.startsWith('counter')) return
+  const { clock, lifetimes, log } = replica
+  const keptFrom = name.isEmpty ? endsAt(name) : expiry.uses?.list[0]?.from ?? expiry.lastStart
+  const isStray = (quote: Change): boolean => {
+    const start = lifetimes.startOf(quote)
+    if (start >= keptFrom || (quote.expire === null ? start === 0 : outlasts(quote, clock()))) return false
+    const { id, part } = readQuoted(quote.part)
+    const author = log.author(id)
+    return author === undefined || name.find(author, part) === undefined
+  }
+  const strays = keptFrom === 0 ? [] : markers.someCells(Infinity, isStray)
+  for (const quote of strays) replica.drop(quote, true)
+  if (strays.length > 0) replica.removeEmpty(markers)
+}

@@ -1,0 +1,75 @@
+/**
+ * Keeps this host's writes to a counter or set that has expired while it was cut off.
+ *
+ * Its peers may have kept that name alive, and may lack those writes. So they stay until this host has been in
+ * sync with a peer that it expects. This decides only when cells are dropped, and never what a value is.
+ */
+import { LazySet } from '../../base/lazy.js'
+import type { Expiry } from '../log/name-expiry.js'
+import type { Name } from '../log/names.js'
+import { outlasts } from '../log/uses.js'
+import { endsAt } from './lifetime.js'
+import type { Replica } from './replica.js'
+
+const dayMs = 86_400_000
+
+/** A host that expects nobody now still counts as cut off for so long after its last sync, as a room without a stream does. */
+const rememberedMs = 30 * dayMs
+
+export class UnsentWrites {
+  /** Whether this host waits for a peer that it expects. */
+  isWaiting = (): boolean => false
+  /** When this host was last in sync with a peer that it expects; 0 if it never was. The journal may have an earlier time. */
+  syncedAt = 0
+  #storedAt = 0
+  /** The names that the sweep has left. */
+  readonly #kept = new LazySet<Expiry>()
+
+  constructor(private readonly replica: Replica) {}
+
+  restore(syncedAt: number): void {
+    this.syncedAt = this.#storedAt = syncedAt
+  }
+
+  /** Call whenever a peer that this host expects is heard, and both have sent their catch-up. */
+  noteSync(): void {
+    const { clock, lifetimes, writer } = this.replica
+    this.syncedAt = Math.floor(clock())
+    if (lifetimes.size > 0 && Math.abs(this.syncedAt - this.#storedAt) > dayMs) {
+      this.#storedAt = this.syncedAt
+      writer?.keepOwner()
+    }
+    for (const expiry of this.#kept) lifetimes.schedule(expiry, 0)
+    this.#kept.clear()
+  }
+
+  /** Whether the cells of a name that expire by `to` must stay. A counter's quotes stay with it. */
+  keeps(name: Name, to = endsAt(name)): boolean {
+    const { clock, lifetimes, own, quota } = this.replica
+    const value = name.twin?.markers === undefined ? name : name.twin
+    // A time in the future shows that the clock was wrong.
+    const sinceMs = clock() - this.syncedAt
+    if ((sinceMs >= 0 && to <= this.syncedAt) || !lifetimes.hasUses(value.kind)) return false
+    // Kept cells must leave space for the store's writes.
+    if (!(this.isWaiting() || (this.syncedAt > 0 && sinceMs < rememberedMs)) || quota.fillOf(own) >= 1 / 2) return false
+    return value.someCells(1, (cell) => cell.author.host === own.host && !outlasts(cell, to)).length > 0
+  }
+
+  /** Like `keeps`, if peers have also known the name. Its writes are then worth an error, if they are lost. */
+  mayLiveOn(name: Name): boolean {
+    const { uses, lastStart = 0 } = name.expiry ?? {}
+    return this.syncedAt > 0 && (uses?.list[0]?.from ?? lastStart) <= this.syncedAt && this.keeps(name)
+  }
+
+  /** Call when the sweep leaves such cells. It gets the name again after the next sync, or else at the time that this returns. */
+  defer(expiry: Expiry): number {
+    const { clock, limits } = this.replica
+    this.#kept.add(expiry)
+    return clock() + limits.graceMs + limits.skewMsMax
+  }
+
+  /** Call when a name is removed. */
+  forget({ expiry }: Name): void {
+    if (expiry !== null) this.#kept.delete(expiry)
+  }
+}
