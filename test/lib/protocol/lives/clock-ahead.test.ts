@@ -9,6 +9,7 @@ import { budget } from '../../../../addons/entries/kinds.js'
 import { Chance } from '../../../../addons/sim/chance.js'
 import { Shelf } from '../../../../addons/sim/journal.js'
 import { Clock } from '../../../support/clock.js'
+import { join } from '../../../support/stores.js'
 import { plant, replace } from '../../../sim/plant.js'
 
 const hour = 3_600_000
