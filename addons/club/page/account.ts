@@ -11,13 +11,14 @@ import { PhotoRows } from '../shared/photo-rows.js'
 import { browser, event } from './browser-types.js'
 import { canExport, deleteKeys, identityOfKeys, keptKeys } from './keys.js'
 import { LocalStorageNotes } from './local-storage-notes.js'
+import { deleteOwnValues } from './own-values.js'
+import { deletePhotosWithRows } from './row-photos.js'
 
 /** `ClubOptions` describes these. */
 export type AccountOptions = {
   net: string
   user?: string | undefined
   membersMax?: number | undefined
-  sharedPrefixes?: readonly string[] | undefined
   limits?: GivenLimits | undefined
   onWarning?: ((warning: FollowWarning) => void) | undefined
   now?: (() => number) | undefined
@@ -39,7 +40,6 @@ export class Account {
   session: Session | null = null
   isDeleted = false
   readonly #label: string
-  readonly #sharedPrefixes: readonly string[]
   /** The session that is deleting the account, and its work. */
   #deleting: { session: Session; done: Promise<void> } | null = null
   /** Ends a deletion's wait for the pub. */
@@ -48,12 +48,11 @@ export class Account {
   readonly #listeners = new Set<() => void>()
 
   constructor(options: AccountOptions, readonly user: string, readonly keys: Keys, readonly identity: Identity) {
-    const { net, membersMax = 500, sharedPrefixes = [], limits, now, onWarning } = options
+    const { net, membersMax = 500, limits, now, onWarning } = options
     this.net = net
     this.notes = new LocalStorageNotes(identity)
     // Each account has its own journal. That of an account from before 0.9.0 is named after the user.
     this.#label = canExport(keys) ? identity : user
-    this.#sharedPrefixes = sharedPrefixes
     // The first hop leads to the pub, and the second to all its members.
     this.graph = followGraph({ hops: 2, reachMax: membersMax, onWarning })
     let me: Signed
@@ -74,7 +73,7 @@ export class Account {
     this.#listeners.add(listener)
   }
 
-  /** Deletes the account, with its posts and photos. If the page closes first, the next visit goes on. */
+  /** Deletes the account, with all that it has written. If the page closes first, the next visit goes on. */
   async delete(): Promise<void> {
     const { session } = this
     if (this.isDeleted) return
@@ -94,6 +93,7 @@ export class Account {
 
   #open(node: SmallNode | null, me: Signed): void {
     const session = this.session = node && { node, store: node.store, me, photoRows: new PhotoRows(node.store, me) }
+    if (session !== null) deletePhotosWithRows(session.store, this.identity, session.photoRows)
     this.#tell()
     if (session === null) return
     // Another device of this person may delete the account.
@@ -119,9 +119,7 @@ export class Account {
 
   /** Only these keys can delete the posts, so they stay until the pub has the deletions. */
   async #deleteAtPub({ node, store, photoRows }: Session): Promise<void> {
-    const deleteRows = async (): Promise<void> => {
-      for (const prefix of [...this.#sharedPrefixes, `${this.identity}/`]) await store.deleteAll({ prefix })
-    }
+    const deleteRows = (): Promise<void> => deleteOwnValues(store, this.identity)
     try {
       photoRows.deleteAccount()
     } catch (error) {

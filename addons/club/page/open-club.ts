@@ -19,7 +19,7 @@ export type ClubOptions = {
   net: string
   /** As at the pub. Default: 500. */
   membersMax?: number | undefined
-  /** The prefixes of your names that do not begin with an identity, such as `likes/`. Deleting an account clears them too. */
+  /** Has no effect: deleting an account clears its part of all shared names. */
   sharedPrefixes?: readonly string[] | undefined
   /** The limits of the page's node. */
   limits?: GivenLimits | undefined

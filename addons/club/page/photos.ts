@@ -72,7 +72,7 @@ export class ClubPhotos {
     await this.#session.store.settled({ disk: true })
   }
 
-  /** Deletes this person's photos at the pub and on all devices. Call it before you delete their row. */
+  /** Deletes this person's photos at the pub and on all devices. Deleting their last row does that too. */
   delete(photos: Iterable<Photo>): void {
     for (const photo of photos) if (isPhoto(photo)) this.#session.photoRows.delete(photo.id)
   }

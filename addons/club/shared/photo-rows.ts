@@ -18,7 +18,7 @@ export type Photo = { id: string; hash: string; size: number; width?: number; he
 
 export const photoBytesMax = 2_000_000
 
-const deletedAccounts = 'account-deleted'
+export const deletedAccounts = 'account-deleted'
 
 export const isPhotoId = (id: unknown): id is string => typeof id === 'string' && /^[\da-f]{32}$/.test(id)
 
