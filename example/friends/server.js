@@ -15,6 +15,7 @@ import { pageRoutes } from './club/pub/page-routes.js'
 
 const options = /** @type {const} */ ({
   club: { type: 'boolean' },
+  restored: { type: 'boolean' },
   origin: { type: 'string' },
   data: { type: 'string', default: 'data' },
   'members-max': { type: 'string', default: '500' },
@@ -37,6 +38,7 @@ async function startClub() {
     address,
     origin: values.origin?.toString(),
     folder: String(values.data),
+    restored: values.restored === true,
     membersMax,
     quotaBytes: numberOf('quota-mb') * 1e6,
     publicRoutes: await pageRoutes({ FIRST_FRIEND: 'null', MEMBERS_MAX: String(membersMax) })

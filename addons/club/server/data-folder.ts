@@ -1,7 +1,7 @@
 /**
  * Reads and writes the small JSON files in a pub's data folder. Only their owner can read them.
  */
-import { existsSync, mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { GossipError } from '../../../lib/base/errors.js'
 import { parseJson } from '../../../lib/base/parse-json.js'
@@ -11,7 +11,7 @@ import type { SsbKeys } from '../../entries/signed.js'
 export type Running = { url: string; origin: string; net: string }
 
 /** The value in each file `NAME.json`. */
-type Values = { keys: SsbKeys; invitation: string; running: Running }
+type Values = { keys: SsbKeys; invitation: string; running: Running; restored: true }
 
 /** Returns the value in a file, or undefined if there is no such file. Throws if the user may not read it. */
 export function readValue<Name extends keyof Values>(folder: string, name: Name): Values[Name] | undefined {
@@ -39,6 +39,10 @@ export function keptValue<Name extends keyof Values>(folder: string, name: Name,
   if (kept !== undefined) return kept
   writeValue(folder, name, fresh)
   return fresh
+}
+
+export function removeValue(folder: string, name: keyof Values): void {
+  rmSync(join(folder, `${name}.json`), { force: true })
 }
 
 /**

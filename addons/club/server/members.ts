@@ -15,8 +15,17 @@ import type { Store } from '../../../index.js'
 import { signBytes, verifyBytes, type FollowGraph, type Identity, type SsbKeys } from '../../entries/signed.js'
 import { Refusal, statuses } from '../shared/refusal.js'
 import { areSame } from './compare-secrets.js'
+import { readValue, removeValue } from './data-folder.js'
 
-type Settings = { store: Store; graph: FollowGraph; keys: SsbKeys; net: string; firstInvitation: string; membersMax: number }
+type Settings = {
+  store: Store
+  graph: FollowGraph
+  keys: SsbKeys
+  net: string
+  folder: string
+  firstInvitation: string
+  membersMax: number
+}
 
 /** `joinedAt` is null for those who joined up to version 0.9.0. */
 export type Listed = { identity: Identity; name: string; joinedAt: number | null; isUnconfirmed: boolean }
@@ -30,7 +39,12 @@ export function newFirstInvitation(): string {
 }
 
 export class Members {
-  constructor(private readonly settings: Settings) {}
+  /** Whether the pub admits nobody since a restore. The backup may lack a removal, and have an invitation that was replaced. */
+  isHeld: boolean
+
+  constructor(private readonly settings: Settings) {
+    this.isHeld = readValue(settings.folder, 'restored') !== undefined
+  }
 
   /** The secret in the invitation link. Its version is public, but only the pub can derive it from that. */
   get invitation(): string {
@@ -39,7 +53,7 @@ export class Members {
   }
 
   isInvitation(given: unknown): boolean {
-    return typeof given === 'string' && areSame(given, this.invitation)
+    return !this.isHeld && typeof given === 'string' && areSame(given, this.invitation)
   }
 
   /** Whether an identity is a member, or the pub itself, as which the operator logs in. */
@@ -60,6 +74,9 @@ export class Members {
   check(identity: Identity): void {
     if (this.isRemoved(identity)) throw new Refusal(statuses.gone, 'You were removed from this club.', 'removed')
     if (this.has(identity)) return
+    if (this.isHeld) {
+      throw new Refusal(409, 'This club was restored from a backup, and lets nobody new in until its operator acts.', 'restored')
+    }
     const message = 'This club needs a valid invitation. Ask a member for the link, and open it here.'
     throw new Refusal(statuses.notMember, message, 'uninvited')
   }
@@ -85,12 +102,12 @@ export class Members {
   }
 
   /**
-   * Makes an identity a member, unless it was removed. The caller has checked its invitation or its
+   * Makes an identity a member, unless it was removed or the pub is held. The caller has checked its invitation or its
    * pass. A pass is not `isNew`: its date returns with the rows that a restored pub has lost.
    */
   async admit(identity: Identity, { isNew }: { isNew: boolean }): Promise<void> {
     const { store, graph, membersMax } = this.settings
-    if (this.has(identity) || this.isRemoved(identity)) return
+    if (this.isHeld || this.has(identity) || this.isRemoved(identity)) return
     if (!this.canAdmit(identity)) {
       const message = `This club is full. Ask the operator to raise "membersMax" (--members-max) above ${membersMax}.`
       throw new Refusal(507, message, 'club-full')
@@ -133,6 +150,12 @@ export class Members {
     while (!isPlain(this.#invitationOf(version))) version = randomUUID()
     this.#row('invitation').write(version)
     await this.settings.store.settled({ disk: true })
+  }
+
+  /** Call it once the operator has replaced the invitation. */
+  endHold(): void {
+    removeValue(this.settings.folder, 'restored')
+    this.isHeld = false
   }
 
   /** Calls a listener when somebody may have stopped being a member, before the store sends anything more. */

@@ -1,16 +1,15 @@
 /**
  * Starts a club's pub: the server that keeps and forwards its members' posts and photos. It cannot alter them.
  */
-import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { asyncDispose } from '../../../lib/base/dispose.js'
 import type { GivenLimits, Store } from '../../../index.js'
-import { check, checkOptions, text, whole, type Rules } from '../../../lib/base/option-rules.js'
+import { check, checkOptions, flag, text, whole, type Rules } from '../../../lib/base/option-rules.js'
 import { warn, warnOfCallback } from '../../../lib/base/warn.js'
 import { createNode, ws, type GossipNode } from '../../entries/node.js'
 import { createKeys, followGraph, signed, type SsbKeys } from '../../entries/signed.js'
 import { PhotoRows } from '../shared/photo-rows.js'
-import { checkKeysAreKept, keptValue, writeValue } from './data-folder.js'
+import { checkKeysAreKept, keptValue, removeValue, writeValue } from './data-folder.js'
 import { DiskSpace } from './disk-space.js'
 import { SyncGate } from './sync-gate.js'
 import { DeviceLinks } from './device-links.js'
@@ -34,6 +33,11 @@ export type ClubPubOptions = {
   address?: string | undefined
   /** The folder for the pub's keys, posts and photos. Default: `data`. */
   folder?: string | undefined
+  /**
+   * Pass it at the first start after a restore from a backup. The pub then admits nobody new, also
+   * after further starts, until the operator has run `new-invitation`.
+   */
+  restored?: boolean | undefined
   /** The most members. Default: 500. */
   membersMax?: number | undefined
   /** The space for each member's photos. Default: 200 MB. */
@@ -65,6 +69,7 @@ const rules: Rules<ClubPubOptions> = {
   port: null,
   address: text,
   folder: text,
+  restored: flag,
   membersMax: whole,
   quotaBytes: ['a number of bytes', (value) => typeof value === 'number' && value >= 0],
   routes: null,
@@ -94,6 +99,11 @@ export async function startPub(options: ClubPubOptions): Promise<ClubPub> {
   const givenOrigin = origin === undefined ? null : checkedOrigin(origin)
   checkKeysAreKept(folder)
   const keys = keptValue(folder, 'keys', await createKeys())
+  if (options.restored === true) {
+    writeValue(folder, 'restored', true)
+    // This ends all earlier invitations, even for a version that does not know that file.
+    writeValue(folder, 'invitation', newFirstInvitation())
+  }
   const firstInvitation = keptValue(folder, 'invitation', newFirstInvitation())
   const http = await listen(port, address)
   try {
@@ -124,7 +134,7 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
   const { store } = node
   limitWarnings(node)
   disk.watch(store)
-  const members = new Members({ store, graph, keys, net, firstInvitation, membersMax })
+  const members = new Members({ store, graph, keys, net, folder, firstInvitation, membersMax })
   const gate = new SyncGate(members, origins, () => store.reauthorize())
   const invitationLink = (): string => `${origins.main}/#invitation=${members.invitation}`
   try {
@@ -153,6 +163,8 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
     })
     writeValue(folder, 'running', { url: http.url, origin: origins.main, net })
     disk.keepSpare()
+    if (members.isHeld)
+      warn('Since its restore, the club admits nobody new. Repeat each later removal, then run "new-invitation".')
   } catch (error) {
     await node.close()
     throw error
@@ -162,7 +174,7 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
     warnOfCallback('close', arguments)
     http.stop() // The server stops first. Otherwise it would answer a page that dials again with 404.
     disk.close()
-    rmSync(join(folder, 'running.json'), { force: true })
+    removeValue(folder, 'running')
     await node.close()
   }
   return { store, invitationLink, close, [asyncDispose]: close }

@@ -153,6 +153,33 @@ test('keeps out somebody who joined after the backup when the operator repeats t
   t.equal(await tryLogin(pub, await createKeys(), { invitation: first.invitation }), 'uninvited')
 })
 
+test('admits nobody new after a declared restore until the operator replaces the invitation', async (t) => {
+  const first = await start(t)
+  const [ann, late, fresh] = [await createKeys(), await createKeys(), await createKeys()]
+  await tryLogin(first, ann, { invitation: first.invitation })
+  const backup = copy(first.folder)
+  const { pass } = await loginOf(first, late, { invitation: first.invitation }).json<{ pass: string }>('/club/me')
+  await (await start(t, backup, { restored: true })).close()
+
+  const held = await start(t, backup)
+  const outcomes = async (pub: Pub, invitation: string): Promise<string[]> => [
+    await tryLogin(pub, ann),
+    await tryLogin(pub, late, { pass }),
+    await tryLogin(pub, fresh, { invitation })
+  ]
+  t.deepEqual(await outcomes(held, first.invitation), ['in', 'restored', 'restored'], 'also after a further start')
+  const stranger = await program(t, held, fresh, held.invitation)
+  await ended(stranger)
+  t.deepEqual(stranger.store.names(''), [], 'a program gets nothing')
+  await stranger.close()
+  const [, ofRemoval = ''] = (await held.run('remove', (await createKeys()).id)).split('invitation=')
+  t.equal(await tryLogin(held, fresh, { invitation: ofRemoval }), 'restored', 'more removals may follow')
+  const [, next = ''] = (await held.run('new-invitation')).split('invitation=')
+  t.deepEqual(await outcomes(held, first.invitation), ['in', 'in', 'uninvited'])
+  await held.close()
+  t.deepEqual(await outcomes(await start(t, backup), next), ['in', 'in', 'in'])
+})
+
 test('lets a program join by the invitation in its address, until it is removed or the club is full', slow, async (t) => {
   const pub = await start(t, undefined, { membersMax: 2 })
   const listed = (invitation: string): Promise<Response> => fetch(`${pub.origin}/members?invitation=${invitation}`)
