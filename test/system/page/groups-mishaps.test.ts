@@ -138,6 +138,26 @@ for (const isReloaded of [false, true]) {
   })
 }
 
+test('keeps a later message from a member who is removed offline, also through a reload', { skip }, async (t) => {
+  const [ann, bob] = await pair(t, (await startExample(t, 'groups')).url)
+  await ann.evaluate('navigator.serviceWorker.ready')
+  expectOutage(ann)
+  await ann.context().setOffline(true)
+  await ann.reload()
+  await press(ann, 'Remove a member')
+  await press(ann, 'Make a new link')
+  await enter(ann, 'Message', 'new door code 4711')
+  await says(ann, 'new door code 4711')
+  await writesEnd(ann)
+  await ann.reload()
+  await says(ann, 'new door code 4711')
+  await ann.context().setOffline(false)
+  await says(ann, 'Send it to all who stay')
+  await says(bob, 'You are no longer a member')
+  t.equal(await bob.getByText('4711').count(), 0)
+  await says(await join(t, 'Cem', await offered(ann)), 'new door code 4711')
+})
+
 /** Creates a group, and returns its link once the pub has admitted it. */
 async function create(page: Page, name: string): Promise<string> {
   await enter(page, 'New group', name)

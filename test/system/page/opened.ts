@@ -21,6 +21,7 @@ const pictures = fileURLToPath(new URL('../../../.ci/pictures/', import.meta.url
 const lostHost = new RegExp([
   'ERR_CONNECTION_(REFUSED|RESET|CLOSED)',
   'ERR_SOCKET_NOT_CONNECTED',
+  'ERR_INTERNET_DISCONNECTED',
   'ERR_EMPTY_RESPONSE|closed before receiving a handshake',
   'status of 503|ERR_INCOMPLETE_CHUNKED|during WebSocket handshake: Unexpected response code: 404'
 ].join('|'))

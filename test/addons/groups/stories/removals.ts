@@ -110,7 +110,7 @@ export const removalStories = {
   }),
 
   ...removal('is followed by a close in the same turn', async (_, { ann, id, call }) => {
-    await ann.groups.open(id)
+    slowDown(ann, 'write')
     ann.groups[call](id).catch(ignore)
     await ann.groups.close()
     ann.crash()
