@@ -65,7 +65,7 @@ export class ActiveTab {
       // A move does not wait to send, so a full room is not in its way.
       const hindrance = pending !== null && isFull(pending) ? null : pub.errorOf(pending)
       if (move !== null) return { state: 'syncing', error: moves.failureOf(group) ?? hindrance }
-      if (pub.lacksAdmission(room)) return { state: 'waiting', error: answer?.refusal ?? notAdmitted(group, answer?.isHeld) }
+      if (pub.lacksAdmission(room)) return { state: 'waiting', error: answer?.refusal ?? notAdmitted(group, answer) }
       if (pending !== null && isFull(pending)) return { state: 'full', error: fullError() }
       const isFetching = isUnderWay(pending) && this.#gracePeriod.covers(pub.connection.peer, room)
       const isCurrent = (isInSync || isFetching) && answer !== undefined && isCovered(room) && replaced.length === 0

@@ -12,6 +12,7 @@
  */
 import { createHmac, randomBytes, randomUUID } from 'node:crypto'
 import type { Store } from '../../../index.js'
+import { warn } from '../../../lib/base/warn.js'
 import { signBytes, verifyBytes, type FollowGraph, type Identity, type SsbKeys } from '../../entries/signed.js'
 import { Refusal, statuses } from '../shared/refusal.js'
 import { areSame } from './compare-secrets.js'
@@ -44,6 +45,7 @@ export class Members {
 
   constructor(private readonly settings: Settings) {
     this.isHeld = readValue(settings.folder, 'restored') !== undefined
+    if (this.isHeld) warn('Since its restore, the club admits nobody new. Repeat each later removal, then run "new-invitation".')
   }
 
   /** The secret in the invitation link. Its version is public, but only the pub can derive it from that. */

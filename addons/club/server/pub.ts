@@ -163,8 +163,6 @@ async function serve(options: ClubPubOptions, { folder, keys, firstInvitation, o
     })
     writeValue(folder, 'running', { url: http.url, origin: origins.main, net })
     disk.keepSpare()
-    if (members.isHeld)
-      warn('Since its restore, the club admits nobody new. Repeat each later removal, then run "new-invitation".')
   } catch (error) {
     await node.close()
     throw error

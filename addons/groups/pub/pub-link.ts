@@ -14,7 +14,7 @@ import { hasBeenOwner, isRetired, noteLack, takeStanding, type GroupRow } from '
 import { BackgroundJobs, type GroupsContext } from '../context.js'
 import { tokenOf, withoutSecret } from '../options.js'
 import type { OwnJournal } from '../tabs/own-journal.js'
-import { bringToPub, refusalIn } from './reupload.js'
+import { bringToPub, endHold } from './reupload.js'
 
 /** The pub is asked again after this time about a room that it does not serve. */
 const askAgainMs = 30_000
@@ -185,26 +185,28 @@ export class PubLink {
     this.#outdated.delete(room)
     let standing = await standingOf(requests, id, room)
     let refusal: Error | null = null
-    if (standing.state === 'unknown') {
-      const isNew = group.isCreator && !hasBeenOwner(group)
-      if (!isNew) await this.recordLacks(new Map([[room, true]]))
-      await this.record(id, room, standing)
-      refusal = await bringToPub(requests, this.own, group)
-      this.context.trace('the pub lacks', room, refusal?.cause ?? null)
+    if (!isAdmitted(standing)) {
+      refusal = standing.isHeld ? await endHold(requests, group, standing) : await this.#bringBack(requests, group, standing)
       // Also after a refusal: the owner's other device may have come first.
       standing = await standingOf(requests, id, room)
-    } else if (standing.isHeld && (standing.isOwner || (hasBeenOwner(group) && !standing.hasOtherOwner))) {
-      // This device knows of no later move.
-      refusal = await refusalIn(requests.admit(group.ticket))
-      standing = await standingOf(requests, id, room)
     }
-    if (standing.state !== 'unknown' && !standing.isHeld) refusal = null
+    if (isAdmitted(standing)) refusal = null
     if (refusal !== null && refusal.message !== answers.get(room)?.refusal?.message) this.context.report(refusal, id)
-    if (standing.state === 'current' && !standing.isHeld && requests.isTokenInvalid && hasBeenOwner(group)) this.#reportToken()
+    const isServed = standing.state === 'current' && isAdmitted(standing)
+    if (isServed && requests.isTokenInvalid && hasBeenOwner(group)) this.#reportToken()
     await this.record(id, room, standing)
     answers.set(room, { ...standing, refusal, wasForbidden, at: this.context.time.now() })
-    if (standing.state !== 'current' || standing.isHeld || wasForbidden)
-      this.context.reviewAt(this.context.time.now() + askAgainMs)
+    if (!isServed || wasForbidden) this.context.reviewAt(this.context.time.now() + askAgainMs)
+  }
+
+  async #bringBack(requests: PubRequests, group: GroupRow, standing: Standing): Promise<Error | null> {
+    const { id, room } = group
+    const isNew = group.isCreator && !hasBeenOwner(group)
+    if (!isNew) await this.recordLacks(new Map([[room, true]]))
+    await this.record(id, room, standing)
+    const refusal = await bringToPub(requests, this.own, group)
+    this.context.trace('the pub lacks', room, refusal?.cause ?? null)
+    return refusal
   }
 
   #reportToken(): void {
@@ -240,6 +242,10 @@ export class PubLink {
 export async function standingOf(requests: PubRequests, id: string, room: string): Promise<Standing> {
   const standing = await requests.check(id, room)
   return standing.isListed ? { ...await requests.check(room, room), isListed: true } : standing
+}
+
+function isAdmitted({ state, isHeld }: Standing): boolean {
+  return state !== 'unknown' && !isHeld
 }
 
 /** Each update copies the whole catalog, and each connection brings an answer for every group. */

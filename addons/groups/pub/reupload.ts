@@ -44,14 +44,23 @@ export async function bringToPub(requests: PubRequests, own: OwnJournal, group: 
   return isStranding(word) ? strandedError(word) : refusal
 }
 
+/** Tells a restored pub that the owner knows of no later room than the held one. Resolves as `bringToPub` does. */
+export async function endHold(
+  requests: PubRequests,
+  group: GroupRow,
+  { isOwner, hasOtherOwner }: Standing
+): Promise<Error | null> {
+  return isOwner || (hasBeenOwner(group) && !hasOtherOwner) ? refusalIn(requests.admit(group.ticket)) : null
+}
+
 /** Resolves with the pub's refusal of a request, or with null. Rejects if the outcome is unknown. */
 export function refusalIn(request: Promise<unknown>): Promise<Error | null> {
   return request.then(() => null, (error: Error) => (refusalOf(error) === null ? Promise.reject(error) : error))
 }
 
 /** The error of a member that waits for the owner. */
-export function notAdmitted({ id, room }: GroupRow, isHeld = false): GossipError {
-  if (isHeld) {
+export function notAdmitted({ id, room }: GroupRow, standing: Standing | undefined): GossipError {
+  if (standing?.isHeld) {
     const wait = "the pub was restored from a backup, and waits for the group's owner; writes stay on this device."
     const cure = "Ask the owner to connect or to send the new link, or ask the pub's operator to release the group."
     return new GossipError('ERR_RIGHT', `${wait} ${cure}`, { cause: 'restored' })
