@@ -32,7 +32,8 @@ export type OwnRoomLimits = {
   /**
    * Estimated memory of all loaded rooms together.
    *
-   * It is counted like a store's `bytesMax`. `rooms.open` succeeds even beyond this limit.
+   * It is counted like a store's `bytesMax`. `rooms.open` succeeds even beyond this limit. Closed
+   * rooms leave memory earlier if Node's heap is filling up.
    */
   loadedBytesMax: number
   /**

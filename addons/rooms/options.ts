@@ -103,6 +103,8 @@ export type Platform<Store extends Closable> = {
   journalsIn(path: string): RoomJournals
   createCore(options: CoreOptions): Core
   createStore(options: SharedStoreOptions): Store
+  /** Returns how full the heap is; 1 is full. A page cannot tell. */
+  heapFill?: () => number
 }
 
 const namePattern = /^[!-~]([ -~]{0,62}[!-~])?$/

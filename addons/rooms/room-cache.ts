@@ -5,7 +5,9 @@
  * The candidates stand in queues, so that no event looks at all rooms.
  */
 import { DeadlineHeap, type Due } from '../../lib/base/deadline-heap.js'
+import { GossipError, shown } from '../../lib/base/errors.js'
 import { alarmOf, type Alarm } from '../../lib/base/time.js'
+import { heapProblem, heapRemedy } from '../../lib/protocol/replica/quota.js'
 import { Room, type RoomContext, type RoomListener } from './room.js'
 
 /** An idle room's unfinished session gets this much longer. A slow link would otherwise begin it again for ever. */
@@ -20,6 +22,9 @@ const spareShare = 1 / 32
 
 /** A room of this size takes several milliseconds to load. */
 const largeBytes = 256 << 10
+
+/** From this fill of the heap on, each search for space frees this share of the rooms' bytes, before writes are refused. */
+const [tightFill, freedShare] = [0.8, 1 / 16]
 
 /** `bytes` is the room's part of the total, and `at` the next check for idleness. */
 type Entry = Due & { readonly room: Room; bytes: number; changedAt: number; readonly hasReturned: boolean }
@@ -46,7 +51,11 @@ export class RoomCache {
   #isClosed = false
 
   /** @param onChange is called after a turn in which a room has stored changes */
-  constructor(private readonly context: RoomContext, private readonly onChange: (name: string) => void) {
+  constructor(
+    private readonly context: RoomContext,
+    private readonly onChange: (name: string) => void,
+    private readonly heapFill = (): number => 0
+  ) {
     this.#alarm = alarmOf(context.time, () => this.#ring(), true)
   }
 
@@ -89,9 +98,14 @@ export class RoomCache {
     return hasSpace && !this.#isClosed ? this.find(name) ?? this.#add(name) : null
   }
 
-  /** Returns a room for the application, which must release it. It gets a place even above the limits. */
+  /**
+   * Returns a room for the application, which must release it. It gets a place even above the limits.
+   *
+   * @throws GossipError `ERR_FULL` if the heap is full, and no room can make way.
+   */
   hold(name: string): Room {
-    if (this.find(name) === undefined) this.#makeSpace(1)
+    if (this.find(name) === undefined && !this.#makeSpace(1) && this.heapFill() >= 1)
+      throw new GossipError('ERR_FULL', `${heapProblem}; room ${shown(name)} was not opened. ${heapRemedy}`)
     const room = this.find(name) ?? this.#add(name)
     this.#latest = name
     room.hold()
@@ -148,9 +162,11 @@ export class RoomCache {
   #makeSpace(more: number, spared?: Room): boolean {
     const { openMax, loadedBytesMax } = this.context.limits
     const spare = Math.floor(openMax * spareShare)
-    while (this.size + more > Math.max(openMax, this.#held.size + spare) || this.bytes > loadedBytesMax) {
+    const isOver = (): boolean => this.size + more > Math.max(openMax, this.#held.size + spare) || this.bytes > loadedBytesMax
+    const wantedBytes = this.heapFill() < tightFill ? Infinity : this.bytes * (1 - freedShare)
+    while (isOver() || this.bytes > wantedBytes) {
       const victim = this.victim(spared)
-      if (victim === undefined) return false
+      if (victim === undefined) return !isOver() && this.heapFill() < 1
       this.counts.evictions += 1
       this.putAway(victim)
     }

@@ -116,7 +116,7 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
     this.cache = new RoomCache(context, (name) => {
       this.streams.changed(name)
       this.report('change', name)
-    })
+    }, this.time === realTime ? platform.heapFill : undefined)
     this.streams = new Streams(context, this.cache, limits, this)
   }
 
@@ -129,7 +129,8 @@ export class Rooms<Store extends Closable = Closable> extends Emitter<RoomsEvent
    * Resolves with a store of the caller's own, from the local disk. Creates the room if needed. The
    * room stays in memory until the store is closed, and goes on replicating afterwards.
    *
-   * Rejects with `ERR_OPTION`, `ERR_CLOSED`, the error of `options`, or that of the room's journal.
+   * Rejects with `ERR_OPTION`, `ERR_CLOSED`, `ERR_FULL` if the heap is full, the error of `options`, or
+   * that of the room's journal.
    */
   open(name: string): Promise<OpenRoom<Store>> {
     return this.lend(name, ignore)

@@ -8,7 +8,7 @@ const advice: Record<string, (at: string) => string> = {
   skew: (at) =>
     `the clock that wrote registers was more than a minute ahead of that of ${at}. Set it right: ` +
     `a node then writes them again within a minute. ${at} accepts registers of pages when its clock reaches their time`,
-  room: (at) => `${at} is full: raise cellsMax or bytesMax there, let names expire, or renew the network`,
+  room: (at) => `${at} is full: raise cellsMax, bytesMax or the heap there, let names expire, or renew the network`,
   share: (at) => `one host wrote more than ${at} accepts from a single host: find out why, or raise authorBytesMax there`,
   elements: (at) => `a set is full: remove elements, or raise elementsMax at ${at}`,
   authors: (at) => `raise authorsMax at ${at}`,

@@ -3,7 +3,7 @@
  * V8 aborts at the limit of its heap, and the system kills a container at its own.
  */
 import { readFileSync } from 'node:fs'
-import { totalmem } from 'node:os'
+import { heapBytes, heapBytesMax } from '../../../lib/base/heap-limit.js'
 import type { Extent } from './schedule.js'
 
 type Use = { readonly bytes: number; readonly bytesMax: number }
@@ -45,11 +45,10 @@ function whyOver(what: string, { bytes, bytesMax }: Use, need: number, shareMax:
 }
 
 export function measureMemory(): Memory {
-  const { used_heap_size: bytes, heap_size_limit: limit } = process.getBuiltinModule('node:v8').getHeapStatistics()
   // `process.availableMemory` would count the system's cache of the journal as used. Other runtimes may lack either.
   const constrained = (process as Partial<NodeJS.Process>).constrainedMemory?.() || Infinity
   return {
-    heap: { bytes, bytesMax: oldSpaceMax(limit, constrained) },
+    heap: { bytes: heapBytes(), bytesMax: heapBytesMax() },
     container: { bytes: process.memoryUsage.rss(), bytesMax: hardLimitOf(constrained) }
   }
 }
@@ -72,26 +71,4 @@ function textOf(path: string): string {
   } catch {
     return ''
   }
-}
-
-/**
- * Returns how much of the heap lasting objects may use. V8 reports only the sum of that limit and
- * the young generation's, so this repeats how Node and V8 choose it.
- */
-function oldSpaceMax(heapLimit: number, constrained: number): number {
-  const memory = Math.min(totalmem(), constrained)
-  const given = memory * flagOf('max-old-space-size-percentage') / 100 || mb * flagOf('max-old-space-size') ||
-    mb * (process.getBuiltinModule('node:worker_threads').resourceLimits.maxOldGenerationSizeMb ?? 0)
-  if (given > 0) return Math.min(heapLimit, given)
-  // The young generation is three semi-spaces, which have 64 MB at most by default.
-  const youngMax = 3 * mb * (flagOf('max-semi-space-size') || 64)
-  const usual = Math.min(Math.max(memory / 2, 256 * mb), (memory < 15_360 * mb ? 2_048 : 4_096) * mb)
-  // A heap below the usual size was set in another way, or belongs to a 32-bit system.
-  return Math.max(heapLimit - youngMax, usual < heapLimit ? usual : 0.75 * heapLimit)
-}
-
-/** Returns the number of one of Node's flags, or NaN. */
-function flagOf(name: string): number {
-  const flags = [process.env['NODE_OPTIONS'] ?? '', ...process.execArgv].join(' ').replaceAll('_', '-')
-  return Number([...flags.matchAll(new RegExp(`--${name}[= ]([\\d.]+)`, 'g'))].at(-1)?.[1])
 }
