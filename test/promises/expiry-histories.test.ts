@@ -29,7 +29,7 @@ for (const { name, sort, seed, patch } of mutations) {
     t.teardown(plant([patch]))
     // A change of timing may spoil the known seed. Every tenth one has the same weather.
     for (const one of Array.from({ length: 50 }, (_, i) => seed + 10 * i)) {
-      const fault = (await expiryHistory(sorts[sort], one)).find((text) => /^(lost|revived|unremoved|jump):/.test(text))
+      const fault = (await expiryHistory(sorts[sort], one)).find((text) => /^(lost|revived|unremoved|differ|jump):/.test(text))
       if (fault !== undefined) return t.pass(`seed ${one}: ${fault}`)
     }
     t.fail('no history shows a wrong value')
