@@ -198,8 +198,8 @@ export class LoadedStore {
   createSession({ id, isLocal, isToServer, onEnd }: RoomSessionOptions, isWhole: boolean): RoomSession {
     // A group's encryption hides the stamps from the server.
     const hasCheckedStamps = isToServer && this.core.encryption === undefined && chosenStamps(this.options) === undefined
-    // As on a WebSocket, only a key shows that a visitor is no page.
-    const isPublic = !isToServer && !isLocal && this.core.replica.accessControl.handshake === null
+    // A room's visitors may be web pages, whatever carries them.
+    const isPublic = !isToServer && !isLocal
     const options = { ...sessionOptions({}), id, isLocal, hasCheckedStamps, isPublic }
     const { session, stream } = this.core.open(options, { onEnd, isInRoom: true })
     return new RoomSession(this.core, session, stream, isWhole)

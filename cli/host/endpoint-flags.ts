@@ -68,21 +68,7 @@ export function endpointsOf(flags: EndpointFlags): Endpoints {
   }
   if (httpToken === '') throw new Failure('--http-token is empty, so it would protect nothing.', exits.usage)
   const { address, port } = httpAddress(http)
-  if (httpWrite && httpToken === undefined && !isLoopback(address)) {
-    throw new Failure(
-      `any client that reaches ${address} could write; use --http-token, or serve HTTP on the loopback.`,
-      exits.usage
-    )
-  }
-  const privacy = privacyOf(flags)
-  if (httpWrite && httpToken === undefined && privacy.readers === 'nobody' && !privacy.checksPeers) {
-    throw new Failure(
-      `${
-        httpClients === true ? '--http-clients' : '--http-write'
-      } needs --http-token at this host, which serves its values over HTTP only to requests with a token.`,
-      exits.usage
-    )
-  }
+  if (httpWrite && httpToken === undefined) checkTokenlessWrites(address, flags)
   return {
     socket: paths,
     http: {
@@ -92,10 +78,23 @@ export function endpointsOf(flags: EndpointFlags): Endpoints {
       token: httpToken,
       names: [...httpName, ...httpName.map(headerName)],
       origins: httpOrigin.map(pageOrigin),
-      ...privacy,
+      ...privacyOf(flags),
       clients: httpClients
     }
   }
+}
+
+/** @throws Failure if `--http-write` without a token would let other machines write, or nobody. */
+function checkTokenlessWrites(address: string, flags: EndpointFlags): void {
+  if (!isLoopback(address))
+    throw new Failure(
+      `any client that reaches ${address} could write; use --http-token, or serve HTTP on the loopback.`,
+      exits.usage
+    )
+  const { readers, checksPeers } = privacyOf(flags)
+  if (readers !== 'nobody' || checksPeers) return
+  const flag = flags.httpClients === true ? '--http-clients' : '--http-write'
+  throw new Failure(`${flag} needs --http-token, because this host serves its values only to requests with a token.`, exits.usage)
 }
 
 /**
