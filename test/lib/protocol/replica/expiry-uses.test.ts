@@ -1,0 +1,333 @@
+/**
+ * Tests the uses of an expiring counter or set: when their cells and quotes are kept, dropped and sent again.
+ */
+import test from 'tape'
+import type { Store, StoreOptions } from '../../../../index.js'
+import { Chance } from '../../../../addons/sim/chance.js'
+import { Shelf } from '../../../../addons/sim/journal.js'
+import { Clock } from '../../../support/clock.js'
+import { FakePeer, join, storeAt } from '../../../support/stores.js'
+import { thrown } from '../../../support/thrown.js'
+
+const [second, minute, hour, day] = [1_000, 60_000, 3_600_000, 86_400_000]
+const pings = { pingMs: minute, timeoutMs: 5 * minute }
+
+/** Hosts with journals. They have no audits, which would hide a change that is not sent. */
+class Net {
+  readonly clock = new Clock()
+  readonly #chance = new Chance(1)
+  readonly #shelves = new Map<string, Shelf>()
+
+  start(host: string, options: Partial<StoreOptions> = {}, shelf = this.#shelves.get(host) ?? new Shelf(this.#chance)): Store {
+    this.#shelves.set(host, shelf)
+    const all = { audit: false, journal: shelf.open(this.clock), random: () => this.#chance.next(), ...options }
+    const store = storeAt(this.clock, host, { ...all, limits: { ...pings, ...options.limits } })
+    return store.on('undelivered', () => {}).on('refused', () => {}).on('obstacle', () => {}).on('filling', () => {})
+  }
+
+  stop(store: Store): void {
+    void store.close()
+    this.clock.run(5 * second)
+  }
+
+  /** Lets `store` dial `server`. Returns a function that cuts the line. */
+  dial(store: Store, server: Store): () => void {
+    const streams = [store.createStream({ id: server.host, onEnd() {} }), server.createStream({ onEnd() {} })] as const
+    join(...streams)
+    this.clock.run(second)
+    return () => streams.forEach(({ source }) => source(true, () => {}))
+  }
+
+  /** Counts with twenty minutes to live, and lets `ms` pass. */
+  count(store: Store, n: number, ms = second, name = 'n'): void {
+    store.counter(name).increment(n, { expire: store.now() + 20 * minute })
+    this.clock.run(ms)
+  }
+
+  /** Counts 1 every quarter of an hour. */
+  keepAlive(store: Store, times: number): void {
+    for (let i = 0; i < times; i += 1) this.count(store, 1, 15 * minute)
+  }
+
+  reset(store: Store): void {
+    store.counter('n').reset()
+    this.clock.run(second)
+  }
+}
+
+const valuesOf = (...stores: Store[]): number[] => stores.map((store) => store.counter('n').value)
+const cellsOf = (...stores: Store[]): number[] => stores.map((store) => store.statistics().cells)
+
+test('keeps the counts and elements of several offline starts when the hub has kept them alive', (t) => {
+  const net = new Net()
+  const hub = net.start('hub')
+  let edge = net.start('edge')
+  const cut = net.dial(edge, hub)
+  const write = (store: Store, n: number, element: string): void => {
+    store.set('s').add(element, { expire: store.now() + 20 * minute })
+    net.count(store, n)
+  }
+  write(edge, 100, 'online')
+  cut()
+  for (let start = 0; start < 5; start += 1) {
+    write(edge, 1_000, `offline ${start}`)
+    net.clock.run(2 * minute)
+    net.stop(edge)
+    for (let i = 0; i < 6; i += 1) {
+      write(hub, 1, 'hub')
+      net.clock.run(10 * minute)
+    }
+    edge = net.start('edge')
+  }
+  net.dial(edge, hub)
+  t.deepEqual([hub, edge].map((store) => [store.counter('n').value, store.set('s').size]), [[5_130, 7], [5_130, 7]])
+  t.end()
+})
+
+for (const [expect, cells] of [[['hub'], 1], [[], 0]] as const) {
+  test(`${cells > 0 ? 'keeps' : 'frees'} an unsent count a month after the last sync when it expects ${expect.length} peers`, (t) => {
+    const net = new Net()
+    const first = net.start('edge')
+    net.dial(first, net.start('hub'))()
+    net.count(first, 1)
+    net.stop(first)
+    const edge = net.start('edge', { expect })
+    net.clock.run(29 * day)
+    t.deepEqual(cellsOf(edge), [1])
+    net.clock.run(2 * day)
+    t.deepEqual(cellsOf(edge), [cells])
+    t.end()
+  })
+}
+
+test('keeps unsent counts only in half of its space', (t) => {
+  const net = new Net()
+  const edge = net.start('edge', { expect: ['hub'], limits: { cellsMax: 20 } })
+  for (let i = 0; i < 40; i += 1) net.count(edge, 1, hour, `n${i}`)
+  t.deepEqual(cellsOf(edge), [9])
+  t.end()
+})
+
+test('keeps few cells when short processes start a counter again and again', (t) => {
+  const net = new Net()
+  const cells = Array.from({ length: 30 }, () => {
+    const job = net.start('job')
+    job.counter('n').increment(1, { expire: job.now() + minute })
+    const [count] = cellsOf(job)
+    net.stop(job)
+    net.clock.run(2 * minute)
+    return count as number
+  })
+  t.ok(Math.max(...cells) <= 5, `${cells.join()} cells`)
+  t.end()
+})
+
+test('gives every host the counts and resets of an ended use when a late write joins it to the next', (t) => {
+  const net = new Net()
+  const [hub, ann, bob] = ['hub', 'ann', 'bob'].map((host) => net.start(host)) as [Store, Store, Store]
+  const cuts = [ann, bob].map((store) => net.dial(store, hub))
+  net.count(ann, 500)
+  net.reset(hub)
+  net.count(ann, 100)
+  for (const cut of cuts) cut()
+  net.clock.run(15 * minute)
+  net.count(bob, 10, 15 * minute)
+  // Only Bob's count bridges the gap before this use, so the hub drops the first one.
+  net.keepAlive(hub, 3)
+  t.deepEqual([valuesOf(hub), cellsOf(hub)], [[3], [1]])
+  net.dial(bob, hub)
+  net.dial(ann, hub)
+  net.clock.run(5 * second)
+  t.deepEqual(valuesOf(hub, ann, bob), [113, 113, 113])
+  t.end()
+})
+
+test('passes on a counter that a relay has kept, when its hub returns and has kept it alive', (t) => {
+  const net = new Net()
+  const [hub, relay, leaf] = ['hub', 'relay', 'leaf'].map((host) => net.start(host)) as [Store, Store, Store]
+  const cut = net.dial(relay, hub)
+  net.dial(leaf, relay)
+  net.count(relay, 100)
+  cut()
+  net.keepAlive(hub, 5)
+  t.deepEqual(cellsOf(relay, leaf), [1, 0])
+  net.dial(relay, hub)
+  t.deepEqual(valuesOf(hub, relay, leaf), [105, 105, 105])
+  t.end()
+})
+
+test('resolves settled() when a host gets its own dropped write back from its hub', async (t) => {
+  const net = new Net()
+  const [hub, ann, bob] = ['hub', 'ann', 'bob'].map((host) => net.start(host)) as [Store, Store, Store]
+  net.dial(ann, hub)
+  const cut = net.dial(bob, hub)
+  net.count(ann, 100)
+  cut()
+  net.keepAlive(bob, 8)
+  net.dial(bob, hub)
+  const settled = ann.settled({ timeoutMs: minute })
+  net.clock.run(2 * minute)
+  t.deepEqual([await settled, valuesOf(ann)], [['hub'], [108]])
+})
+
+for (const limits of [{ cellsMax: 6 }, { bytesMax: 2_700 }]) {
+  test(`starts all counters again when both hosts are at ${Object.keys(limits).join()}, and their clocks differ`, (t) => {
+    const net = new Net()
+    const [hub, edge] = [net.start('hub', { limits }), net.start('edge', { limits, now: () => net.clock.date() + 30 * second })]
+    net.dial(edge, hub)
+    const names = [...'abcdef']
+    for (const amount of [100, 20, 3]) {
+      for (const name of names) net.count(edge, amount, 0, name)
+      t.equal(thrown(() => edge.counter('more').increment()), 'ERR_FULL')
+      net.clock.run(2 * minute)
+      t.deepEqual([names.map((name) => hub.counter(name).value), cellsOf(hub, edge)], [names.map(() => amount), [6, 6]])
+      net.clock.run(18 * minute + second)
+    }
+    t.end()
+  })
+}
+
+test('drops the quotes of each use, and keeps those from before the first expiry', (t) => {
+  const net = new Net()
+  const [hub, ann] = [net.start('hub', { audit: true }), net.start('ann', { audit: true })]
+  net.dial(ann, hub)
+  hub.counter('n').increment(5)
+  net.reset(hub)
+  net.count(hub, 1, hour)
+  const lasting = cellsOf(hub, ann)
+  for (let use = 0; use < 6; use += 1) {
+    net.count(hub, 10)
+    net.reset(ann)
+    net.count(hub, 2)
+    t.deepEqual([valuesOf(hub, ann), ann.coherent], [[2, 2], true])
+    net.clock.run(25 * minute)
+  }
+  net.clock.run(hour)
+  t.deepEqual([lasting, cellsOf(hub, ann), ann.statistics().differences], [[1, 1], [1, 1], 0])
+  t.end()
+})
+
+test('drops a quote that arrives after its use was dropped', (t) => {
+  const net = new Net()
+  const hub = net.start('hub')
+  const [start, end] = [hub.now(), hub.now() + 20 * minute]
+  net.clock.run(2 * hour)
+  net.count(hub, 1)
+  const quote = { s: [1, 'ann~1'], k: '-counter', q: [1], n: ['n'], p: [`bob~1@${start}.1`], c: [[5, 0]] }
+  new FakePeer(hub.createStream({ onEnd() {} })).hello('ann').say({ ...quote, e: [[end, hub.now() + minute]] })
+  net.clock.run(second)
+  t.deepEqual(cellsOf(hub), [2])
+  net.keepAlive(hub, 2)
+  t.deepEqual([valuesOf(hub), cellsOf(hub)], [[3], [1]])
+  t.end()
+})
+
+test('refuses a cell whose start is not before its expiry', (t) => {
+  const net = new Net()
+  const [hub, codes] = [net.start('hub'), [] as string[]]
+  const end = hub.now() + minute
+  const peer = new FakePeer(hub.on('refused', ({ code }) => codes.push(code)).createStream({ onEnd() {} })).hello('ann')
+  peer.say({
+    s: [1, 'ann~1'],
+    k: 'counter',
+    q: [1, 1],
+    n: ['n', 'n'],
+    p: [`@${end - 1}.1`, `@${end}.2`],
+    c: [1, 10],
+    e: [end, end]
+  })
+  net.clock.run(second)
+  t.deepEqual([valuesOf(hub), codes], [[1], ['body']])
+  t.end()
+})
+
+for (const resetter of ['edge', 'hub'] as const) {
+  test(`counts each write of a use once when a host starts from a backup, and the ${resetter} has reset`, (t) => {
+    const net = new Net()
+    const shelf = new Shelf(new Chance(2))
+    const hub = net.start('hub')
+    let edge = net.start('edge', {}, shelf)
+    let cut = net.dial(edge, hub)
+    net.count(edge, 1)
+    const backup = shelf.copy()
+    net.count(edge, 10)
+    if (resetter === 'hub') net.reset(hub)
+    net.count(edge, 100)
+    cut()
+    net.stop(edge)
+    shelf.putBack(backup, true)
+    edge = net.start('edge')
+    net.count(edge, 1_000)
+    if (resetter === 'edge') net.reset(edge)
+    net.count(edge, 10_000)
+    cut = net.dial(edge, hub)
+    net.clock.run(5 * second)
+    const value = resetter === 'hub' ? 11_100 : 10_110
+    t.deepEqual(valuesOf(hub, edge), [value, value])
+    t.end()
+  })
+}
+
+for (const aheadMs of [30 * minute, 3 * hour]) {
+  test(`has all counts and resets again when its clock was ${aheadMs / minute} minutes ahead while it counted`, (t) => {
+    const net = new Net()
+    let offsetMs = 0
+    const [hub, edge] = [net.start('hub'), net.start('edge', { now: () => net.clock.date() + offsetMs })]
+    const streams = [edge.createStream({ onEnd() {} }), hub.createStream({ onEnd() {} })] as const
+    join(...streams)
+    net.count(edge, 1)
+    net.reset(hub)
+    net.count(hub, 10)
+    net.count(edge, 100)
+    for (const { source } of streams) source(true, () => {})
+    offsetMs = aheadMs
+    net.count(edge, 1_000, 5 * minute)
+    offsetMs = 0
+    net.count(edge, 10_000)
+    net.dial(edge, hub)
+    net.clock.run(5 * second)
+    t.deepEqual(valuesOf(hub, edge), [11_110, 11_110])
+    net.clock.run(16 * minute)
+    t.deepEqual(valuesOf(hub), valuesOf(edge))
+    t.end()
+  })
+}
+
+test('keeps one cell in a use when its clock is ahead, and it often takes that use for ended', (t) => {
+  const net = new Net()
+  const [hub, edge] = [net.start('hub'), net.start('edge', { now: () => net.clock.date() + 10 * minute })]
+  net.count(hub, 100)
+  net.dial(edge, hub)
+  net.clock.run(15 * minute)
+  for (let i = 0; i < 8; i += 1) net.count(edge, 1, 25 * minute)
+  t.deepEqual([valuesOf(hub), cellsOf(hub)], [[108], [2]])
+  t.end()
+})
+
+test('gives an export a version that 0.19.0 refuses only once a cell has a start', async (t) => {
+  const store = storeAt(new Clock(), 'a')
+  const exported = async (): Promise<string> => {
+    let text = ''
+    await store.exportTo({ write: (chunk, done) => done(void (text += chunk)), end: (done) => done() })
+    return text
+  }
+  store.counter('lasting').increment()
+  store.register('r').write(1, { expire: store.now() + hour })
+  t.match(await exported(), /^{[^\n]*"version":1,/)
+  store.counter('n').increment(7, { expire: store.now() + hour })
+  const [text, copy] = [await exported(), storeAt(new Clock(), 'b')]
+  t.match(text, /^{[^\n]*"version":3,/)
+  await copy.importFrom([text])
+  t.deepEqual(valuesOf(copy), [7])
+})
+
+test('sends the newest expiring counters first to a peer that asks for that', (t) => {
+  const net = new Net()
+  const [hub, page] = [net.start('hub'), net.start('page', { newestFirst: true })]
+  for (let i = 0; i < 500; i += 1) net.count(hub, 1, 0, `n${i}`)
+  const names: string[] = []
+  net.clock.run(second)
+  net.dial(page.on('change', ({ name }) => names.push(name)), hub)
+  t.deepEqual([names.length, names[0]], [500, `n${500 - 128}`])
+  t.end()
+})
