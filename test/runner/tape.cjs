@@ -4,13 +4,19 @@
  * (`testOnce` in test/sim/seeds.ts). tap.mjs reads the lines that this file writes.
  */
 const { clearTimeout, setTimeout } = require('node:timers')
+const { crc32 } = require('node:zlib')
 const tape = require('tape')
+const { Chance } = require('../../addons/sim/chance.js')
 
-const { PART: part } = process.env
+const { PART: part, RUNNER_SEED: seed } = process.env
 /** A quick test that takes more CPU time is named at the end of a run with `--verbose`. Other processes hardly change that time. */
 const quickMsMax = 250
 /** A test without the option `timeout` fails after this time. It exceeds the deadline of a wait, whose error says more. */
 const timeoutMs = { quick: 120_000, other: process.env.SHARE === '1' ? 2_100_000 : 420_000 }
+
+// Backoffs take their jitter from Math.random. Each test gets the same numbers in every run, whichever tests ran before it.
+let chance = new Chance(Number(seed))
+Math.random = () => chance.next()
 
 // tape ignores a teardown that rejects, as `close()` does with ERR_UNSENT. Its test then never ends, and nothing says why.
 const { teardown } = tape.Test.prototype
@@ -30,6 +36,7 @@ function test(...args) {
   const one = tape(...args)
   let cpuAtStart
   one.once('prerun', () => {
+    chance = new Chance(Number(seed) + crc32(one.name) % 1e6)
     cpuAtStart = process.cpuUsage()
     one.comment('running')
   })

@@ -96,7 +96,8 @@ test('ready and settled wait across redials, also for a server that returns unde
   const ready = pair.client.ready()
   t.notOk(await pair.isDone(ready, 1_000))
   pair.state = 'up'
-  t.ok(await pair.isDone(ready, 5_000))
+  // The backoff is random, and may have reached backoffMsMax.
+  t.ok(await pair.isDone(ready, 40_000))
   await pair.kill('successor')
   t.notOk(pair.client.counter('calls').increment().coherent)
   const settled = pair.client.settled()
