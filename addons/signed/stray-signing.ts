@@ -34,9 +34,8 @@ export abstract class StraySigning extends Signing {
    * Returns a test of whether a change, which is not decoded yet, may delete cells of an identity. It
    * runs before signatures are verified, so it visits no whole set.
    *
-   * Once the tombstones of a stray's removals reach half of `elementsMax`, the stray adds the set's
-   * oldest elements again to compact it, so this host can lose those elements until it follows the
-   * stray again.
+   * The compaction of a set spares only the latest add of each element. So this host loses an element that
+   * the stray has added again, until it follows the stray again.
    */
   deletionTestOf(identity: Identity, kind: Kind): (text: string, part: string, body: unknown) => boolean {
     const lives = new Set(this.shares.livesOf(identity).filter(({ series }) => series.size > 0))

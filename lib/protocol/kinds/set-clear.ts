@@ -7,10 +7,27 @@
 import { bytesOf } from '../../base/utf8.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
+import { momentOf } from '../log/expire-time.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
-import { addedOf, byAuthor, clearPart, keep, raise, Removal, removedOf, seenOf, singleAddsOf } from './set-body.js'
+import { oldestStartOf, startOf } from '../log/uses.js'
+import {
+  addedOf,
+  byAuthor,
+  clearPart,
+  keep,
+  raise,
+  reachOf,
+  Removal,
+  removedOf,
+  seenOf,
+  singleAddsOf,
+  startIn,
+  visit
+} from './set-body.js'
 import type { Seen, Upto } from './set-body.js'
+import { packSeqs, Reach } from './set-reach.js'
+import { clearedIn } from './set-removal-lookup.js'
 
 /** A clear includes others' clears up to this many authors. A small `removedBytesMax` lowers it. */
 const includedMax = 64
@@ -70,22 +87,73 @@ function staysWithin(max: number, removed: Upto, { author, body }: Change): bool
   return size <= max
 }
 
-/** The `earlier` clear of an author, with as much of `wanted` as fits into `spareBytes` more. */
-export function shortened(wanted: unknown, earlier: unknown, spareBytes: number): unknown {
-  const removed = new Map(removedOf(earlier))
-  let left = spareBytes
-  for (const [id, seq] of removedOf(wanted)) {
-    const before = removed.get(id)
-    const bytes = String(seq).length + (before === undefined ? bytesOf(JSON.stringify(id)) + 2 : -String(before).length)
-    if (bytes > left) continue
-    left -= bytes
-    removed.set(id, seq)
+/**
+ * Returns a clear that leaves alone the adds that pass `stays`, and those that this host lacks. `have` is as in
+ * `SetKind.clear`. `dead` lists adds above it that need not stay: a new host knows no seqs of past authors.
+ */
+export function sparing(
+  clear: unknown,
+  name: Name,
+  have: (author: string) => Seq,
+  stays: ((cell: Change) => boolean) | null,
+  dead: readonly Seen[]
+): unknown {
+  const [removed, cleared, deadSeqs] = [removedOf(clear), clearedIn(name), byAuthor(dead)]
+  const lists = new Map([...removed.keys()].map((id): [string, Seq[]] => [id, []]))
+  const spare = (id: string, seq: Seq): unknown => seq <= (removed.get(id) ?? 0) && lists.get(id)?.push(seq)
+  if (stays !== null) visit(name, (cell) => stays(cell) && spare(cell.author.id, addedOf(cell.body)))
+  // Above `have`, the clear repeats what earlier clears say.
+  for (const [id, seqs] of name.cells(clearPart).flatMap(({ body }) => [...reachOf(body).spared])) {
+    const complete = have(id)
+    for (const seq of seqs) if (seq > complete && !cleared.has(id, seq) && deadSeqs.get(id)?.has(seq) !== true) spare(id, seq)
   }
-  return keep(0, removed, seenOf(earlier))
+  const spared = new Map([...lists].filter(([, seqs]) => seqs.length > 0).map(([id, seqs]) => [id, rising(seqs)]))
+  return keep(0, removed, seenOf(clear), startOf(name) ?? 0, new Reach(heldSince(name), spared))
 }
 
-/** The seqs of the adds above `removed`, by author, ascending and without duplicates. */
+/** A time after which each held add expires, and no add of a use that this host has dropped (log/uses.ts). */
+function heldSince(name: Name): number {
+  let since = oldestStartOf(name)
+  if (since > 0) visit(name, ({ body, expire }) => since = Math.min(since, startIn(body), momentOf(expire) - 1))
+  return since
+}
+
+/** The `earlier` clear of an author, with as much of `wanted` as fits into `spareBytes` more. */
+export function shortened(wanted: unknown, earlier: unknown, spareBytes: number): unknown {
+  const [removed, spared] = [new Map(removedOf(earlier)), new Map(reachOf(earlier).spared)]
+  let left = spareBytes
+  for (const [id, wantedUpto] of removedOf(wanted)) {
+    const free = left + bytesOfAuthor(id, removed.get(id), spared.get(id))
+    let [upto, seqs] = [wantedUpto, reachOf(wanted).spared.get(id) ?? []]
+    while (seqs.length > 0 && bytesOfAuthor(id, upto, seqs) > free) {
+      upto = (seqs[seqs.length >> 1] as Seq) - 1
+      seqs = seqs.slice(0, seqs.length >> 1)
+    }
+    const bytes = bytesOfAuthor(id, upto, seqs)
+    if (bytes > free || upto < (removed.get(id) ?? 1)) continue
+    left = free - bytes
+    removed.set(id, upto)
+    if (seqs.length > 0) spared.set(id, seqs)
+    else spared.delete(id)
+  }
+  const from = Math.max(reachOf(earlier).from, reachOf(wanted).from)
+  return keep(0, removed, seenOf(earlier), startIn(wanted), new Reach(from, spared))
+}
+
+/** The bytes that an author's entries take in a clear. */
+function bytesOfAuthor(id: string, upto: Seq | undefined, spared: readonly Seq[] = []): number {
+  const key = bytesOf(JSON.stringify(id)) + ':,'.length
+  const seqs = spared.length === 0 ? 0 : key + packSeqs(spared).length + '""'.length + ',0,0,{}'.length
+  return upto === undefined ? 0 : key + String(upto).length + seqs
+}
+
+/** The seqs of the adds above `removed`, by author. */
 function above(removed: Upto, adds: readonly Seen[]): Map<string, Seq[]> {
   const seen = byAuthor(adds.filter(([id, seq]) => seq > (removed.get(id) ?? 0)))
-  return new Map([...seen].map(([id, seqs]) => [id, [...seqs].sort((a, b) => a - b)]))
+  return new Map([...seen].map(([id, seqs]) => [id, rising(seqs)]))
+}
+
+/** Sorts seqs, and leaves out duplicates. */
+function rising(seqs: Iterable<Seq>): Seq[] {
+  return [...Float64Array.from(seqs).sort().filter((seq, i, all) => seq !== all[i - 1])]
 }

@@ -5,16 +5,33 @@ import type { Tracker } from '../log/cell-index.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
-import { addedOf, byAuthor, clearPart, Removal, removedOf, removes, seenOf, singleAddsOf } from './set-body.js'
+import { outlasts } from '../log/uses.js'
+import {
+  addedOf,
+  byAuthor,
+  clearPart,
+  reachOf,
+  Removal,
+  removedOf,
+  removes,
+  removesAdd,
+  seenOf,
+  singleAddsOf
+} from './set-body.js'
+import { hasSeq } from './set-reach.js'
 
 /** All that some cells remove. */
 export interface Removed {
-  /** The seq up to which all adds of an author are removed. */
+  /** The highest seq that a cell's `removed` gives an author. A clear may spare adds below it. */
   uptoOf(author: string): Seq
-  hasSingle(author: string, seq: Seq): boolean
+  /** Whether a cell removes an add, whatever that add's expiry is. */
+  has(author: string, seq: Seq): boolean
+  /** No cell has a later `from` (set-reach.ts). It holds once `has` was called. */
+  readonly from: number
+  bodies(): readonly unknown[]
 }
 
-export const noneRemoved: Removed = { uptoOf: () => 0, hasSingle: () => false }
+export const noneRemoved: Removed = { uptoOf: () => 0, has: () => false, from: 0, bodies: () => [] }
 
 /** Up to this many bodies are asked one by one. Merging them would visit every author that they name. */
 const unmergedMax = 16
@@ -37,14 +54,18 @@ export function removedBy(cells: readonly Change[]): Removed {
   if (bodies.length > unmergedMax) return new MergedRemovals(() => bodies)
   return {
     uptoOf: (id) => bodies.reduce((upto, { removed }) => Math.max(upto, removed.get(id) ?? 0), 0),
-    hasSingle: (id, seq) => bodies.some((body) => body.seen.size > 0 && removes(body, id, seq))
+    has: (id, seq) => bodies.some((body) => removes(body, id, seq)),
+    from: Math.max(...bodies.map(({ reach }) => reach.from)),
+    bodies: () => bodies
   }
 }
 
 /** Whether a cell has an add that is not among the removed ones. */
-export function survives({ author: { id }, body }: Change, removed: Removed): boolean {
-  const added = addedOf(body)
-  return added > removed.uptoOf(id) && !removed.hasSingle(id, added)
+export function survives(cell: Change, removed: Removed): boolean {
+  const added = addedOf(cell.body)
+  if (added === 0) return false
+  if (!removed.has(cell.author.id, added)) return true
+  return !outlasts(cell, removed.from) && !removed.bodies().some((body) => removesAdd(body, cell))
 }
 
 /** Merges many bodies when they are first asked. */
@@ -53,8 +74,11 @@ class MergedRemovals implements Removed {
   private highest: Map<string, { seq: Seq; count: number }> | null = null
   /** Single adds may be millions, and only reads need them. */
   private singles: Map<string, Set<Seq>> | null = null
+  /** For each author that a body spares adds of, the adds that all bodies spare; null until a read needs them. */
+  private readonly spared = new Map<string, readonly Seq[] | null>()
+  from = 0
 
-  constructor(private readonly bodies: () => readonly unknown[]) {}
+  constructor(readonly bodies: () => readonly unknown[]) {}
 
   uptoOf(id: string): Seq {
     if (this.highest === null) {
@@ -64,7 +88,8 @@ class MergedRemovals implements Removed {
     return this.highest.get(id)?.seq ?? 0
   }
 
-  hasSingle(id: string, seq: Seq): boolean {
+  has(id: string, seq: Seq): boolean {
+    if (seq <= this.uptoOf(id) && !hasSeq(this.sparedOf(id), seq)) return true
     return (this.singles ??= byAuthor(this.bodies().flatMap(singleAddsOf))).get(id)?.has(seq) === true
   }
 
@@ -73,6 +98,7 @@ class MergedRemovals implements Removed {
     if (seenOf(before).size + seenOf(after).size > 0) this.singles = null
     this.add(after)
     for (const [id, seq] of removedOf(before)) {
+      if (this.spared.has(id)) this.spared.set(id, null)
       const highest = this.highest?.get(id)
       if (highest?.seq !== seq) continue
       highest.count -= 1
@@ -80,8 +106,24 @@ class MergedRemovals implements Removed {
     }
   }
 
+  private sparedOf(id: string): readonly Seq[] | undefined {
+    const known = this.spared.get(id)
+    if (known !== null) return known
+    const uptoIn = (body: unknown): Seq => removedOf(body).get(id) ?? 0
+    let [upto, seqs]: [Seq, readonly Seq[]] = [0, []]
+    for (const body of this.bodies().filter(uptoIn).sort((a, b) => uptoIn(a) - uptoIn(b))) {
+      seqs = reachOf(body).spared.get(id)?.filter((seq) => seq > upto || hasSeq(seqs, seq)) ?? []
+      upto = uptoIn(body)
+    }
+    this.spared.set(id, seqs)
+    return seqs
+  }
+
   private add(body: unknown): void {
+    const { from, spared } = reachOf(body)
+    this.from = Math.max(this.from, from)
     for (const [id, seq] of removedOf(body)) {
+      if (spared.has(id) || this.spared.has(id)) this.spared.set(id, null)
       const highest = this.highest?.get(id)
       if (highest === undefined || seq > highest.seq) this.highest?.set(id, { seq, count: 1 })
       else if (seq === highest.seq) highest.count += 1

@@ -11,6 +11,7 @@
 import { countBefore } from '../../base/binary-search.js'
 import type { Change } from './change.js'
 import { momentOf } from './expire-time.js'
+import type { Expiry } from './name-expiry.js'
 import type { Name } from './names.js'
 
 /** `heardAt` is when a peer last sent one of its cells; 0 if none has since the start. */
@@ -52,15 +53,28 @@ export class Uses {
   }
 }
 
+/** A view of a signed store's name has the id 0. It has no uses, and would visit all its cells for its expiry. */
+function expiryOf(name: Name): Expiry | null {
+  return name.id === 0 ? null : name.expiry
+}
+
+/** The start of the oldest use that this host has not dropped. */
+export function oldestStartOf(name: Name): number {
+  const expiry = expiryOf(name)
+  return expiry?.uses?.list[0]?.from ?? expiry?.lastStart ?? 0
+}
+
 /** The start of the use that a name shows; 0 for a name without uses, and undefined if it shows none. */
-export function startOf({ expiry }: Name): number | undefined {
+export function startOf(name: Name): number | undefined {
+  const expiry = expiryOf(name)
   if (expiry?.uses == null) return expiry?.lastStart ?? 0
   const { uses, uses: { list } } = expiry
   return list.length === 0 ? 0 : list[uses.shownFrom(momentOf(expiry.expire))]?.from
 }
 
 /** The end of the last use that a name no longer shows; 0 if it shows all its cells. */
-export function endedAt({ expiry }: Name): number {
+export function endedAt(name: Name): number {
+  const expiry = expiryOf(name)
   return expiry?.uses?.list[expiry.uses.shownFrom(momentOf(expiry.expire)) - 1]?.to ?? 0
 }
 

@@ -95,7 +95,10 @@ export const kindMutations: readonly Mutation[] = [
     options: { kinds: true, sweeps: true },
     patches: [replace('what a sweep of a set covers', (real) =>
       function(name, have, own) {
-        return real.call(this, name, (author) => have(author) + 3, own)
+        const body = real.call(this, name, have, own)
+        if (!(body instanceof Removal)) return body
+        const removed = new Map([...body.removed].map(([author, seq]) => [author, Math.max(seq, have(author)) + 3]))
+        return new Removal(0, body.start, removed, body.seen, body.reach)
       })]
   }
 ]

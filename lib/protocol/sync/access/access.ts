@@ -29,6 +29,7 @@ import { allowsByField, UpdateJudge } from './row-rights.js'
 import type { Peer } from '../peer.js'
 import type { Refusals } from '../refusals.js'
 import { contentsOf, endsLasting, expiryOf, isEmpty, isIdle } from '../change-content.js'
+import { removalsOf } from '../set-content.js'
 
 /** In a hello, this feature ends with the digest of the user as whom its receiver has logged in. */
 export const userFeature = 'user:'
@@ -85,7 +86,7 @@ export type Content = {
   value?: Json | undefined
   /** `'add'` or `'remove'` for a set; `'delete'` if the name is deleted. */
   action?: 'add' | 'remove' | 'delete' | undefined
-  /** The element that is added to a set, or removed. It can be missing if a peer clears the set. */
+  /** The element that is added to a set, or removed. It is missing for a clear; if you refuse that, you are asked about each element. */
   element?: string | undefined
   /** The expiry that the write asks for: milliseconds since 1970, or `'never'`. */
   expire?: number | 'never' | undefined
@@ -281,14 +282,18 @@ export class Permit {
     const { isNew, ...expiry } = expiryOf(replica, change)
     const contents = needsDeleteRight(replica, change, this) ? [deletion] : contentsOf(replica, change)
     if (contents.length === 0 && !isNew) return true
-    return (contents.length === 0 ? [{}] : contents).every((bare) => {
+    const allows = (bare: Content): boolean => {
       const content = bare === deletion ? bare : { ...bare, ...expiry }
       // A store deletes a name by several changes, of which some look like an empty write.
       const isAllowed = this.canWriteContent(replica, change, content, isNew) ||
         (bare !== deletion && isEmpty(bare) && this.rights.delete !== undefined && this.canWrite(author, kind, text, deletion))
       return isAllowed &&
         (!isNew || this.canExpire(replica, { kind: unmarked(kind), name: text, author: author.host, ...bare, ...expiry }))
-    })
+    }
+    if ((contents.length === 0 ? [{}] : contents).every(allows)) return true
+    // A visitor that may not clear a set may still remove those elements one by one.
+    if (kind !== 'set' || isNew || !this.rights.sets) return false
+    return removalsOf(replica, change, this.allows('read', kind, text))?.every(allows) === true
   }
 
   private canWriteContent(

@@ -101,16 +101,17 @@ for (const [when, linkedMs] of [['a while', 1_000], ['only just', 0]] as const) 
   })
 }
 
-test("gets the elements that the compaction of a stray's set has added again after a new follow", (t) => {
+test("keeps the elements of a stray's compacted set, and gets one that was added again after a new follow", (t) => {
   const name = `${eve.id}/tags`
-  const { world, pub, eves } = strayAtPub(({ store }) => store.set(name).add('old'))
+  const { world, pub, eves } = strayAtPub(({ store }) => ['old', 'again'].map((tag) => store.set(name).add(tag)))
   eves.restart({ follow: [], limits: { elementsMax: 100 } })
+  eves.store.set(name).add('again')
   for (let i = 0; i < 200; i += 1) for (const call of ['add', 'delete'] as const) eves.store.set(name)[call](`${i}`)
   world.meet(pub, eves)
-  t.deepEqual(pub.store.set(name).value, [])
+  t.deepEqual(pub.store.set(name).value, ['old'])
   pub.graph.follow(eve.id)
   world.meet(pub, eves)
-  t.deepEqual(pub.store.set(name).value, ['old'])
+  t.deepEqual(pub.store.set(name).value, ['old', 'again'])
   t.end()
 })
 

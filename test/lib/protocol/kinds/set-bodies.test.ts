@@ -3,6 +3,7 @@
  */
 import * as fc from 'fast-check'
 import test from 'tape'
+import { packSeqs, unpackSeqs } from '../../../../lib/protocol/kinds/set-reach.js'
 import { SetKind } from '../../../../lib/protocol/kinds/set.js'
 import { Clock } from '../../../support/clock.js'
 import { holds } from '../../../support/property.js'
@@ -17,8 +18,11 @@ const rising = fc.uniqueArray(seq, { minLength: 1, maxLength: 4 }).map((seqs) =>
 const upto = fc.dictionary(author, seq, { maxKeys: 5 })
 const seen = fc.dictionary(author, rising, { maxKeys: 4 })
 const added = fc.oneof(fc.constant(0), seq)
-const elementBody = fc.tuple(added, upto)
-const clearBody = fc.tuple(fc.constant(0), upto, seen)
+const elementBody = fc.oneof(fc.tuple(added, upto), fc.tuple(added, upto, seq))
+const sparingBody = fc.tuple(author, rising, seen, added, added).map(([id, seqs, above, start, from]) => {
+  return [0, { [id]: seqs.at(-1) }, above, start, from, { [id]: packSeqs(seqs) }]
+})
+const clearBody = fc.oneof(fc.tuple(fc.constant(0), upto, seen), fc.tuple(fc.constant(0), upto, seen, seq))
 
 /** An independent definition of a valid author id. */
 function isAuthor(id: string): boolean {
@@ -44,8 +48,9 @@ function isBody(body: unknown, part: string): boolean {
   if (!Array.isArray(body)) return false
   const [adds, removed, above] = body as unknown[]
   if (!isMap(removed, (entry) => isSeq(entry))) return false
-  if (part === '') return body.length === 3 && adds === 0 && isMap(above, isRising)
-  return part.startsWith('=') && body.length === 2 && isSeq(adds, 0)
+  const length = part === '' ? 3 : 2
+  if (body.length !== length && !(body.length === length + 1 && isSeq(body.at(-1)))) return false
+  return part === '' ? adds === 0 && isMap(above, isRising) : part.startsWith('=') && isSeq(adds, 0)
 }
 
 function throughJson(value: unknown): unknown {
@@ -59,7 +64,22 @@ test('encodes a decoded body back to the same JSON, and does not underestimate i
     return JSON.stringify(kind.encode(taken, part)) === text && kind.bytes(taken) >= Buffer.byteLength(text)
   }
   await holds(t, 'of an element', fc.property(elementBody, fc.string(), (body, element) => isCarried(body, `=${element}`)), 1_000)
-  await holds(t, 'of a clear', fc.property(clearBody, (body) => isCarried(body, '')), 1_000)
+  await holds(t, 'of a clear', fc.property(fc.oneof(clearBody, sparingBody), (body) => isCarried(body, '')), 1_000)
+})
+
+test('packs spared seqs into a few digits, and reads them back', async (t) => {
+  t.equal(packSeqs([2, 3, 35, 1_059]), 'CBgBggB')
+  await holds(t, 'any seqs', fc.property(rising, (seqs) => unpackSeqs(packSeqs(seqs))?.join() === seqs.join()), 300)
+})
+
+test('rejects a clear whose last items are invalid, or could be left out', (t) => {
+  const texts = ['', 'A', 'gA', 'Bg', '!', 'K', `${'_'.repeat(11)}B`, `${'g'.repeat(300)}B`, 1, [1]]
+  const tails = [[0], [1, 0], [0, 0, {}], [0, -1], [0, '1'], [0, 0, { 'b~1': 'B' }], [0, 0, { 'a~1': 'B' }, 0]]
+  for (const tail of [...tails, ...texts.map((text) => [0, 0, { 'a~1': text }])])
+    t.equal(kind.decode([0, { 'a~1': 9 }, {}, ...tail], ''), undefined, JSON.stringify(tail).slice(0, 40))
+  t.equal(kind.decode([0, { 'a~1': 9 }, 1, 1], '=x'), undefined, 'the cell of an element has no reach')
+  t.notEqual(kind.decode([0, { 'a~1': 9 }, {}, 0, 0, { 'a~1': 'J' }], ''), undefined)
+  t.end()
 })
 
 test('stores a plain add as its seq, and an empty body as zero', (t) => {

@@ -70,7 +70,7 @@ test('accepts local and remote deletes when the set is full', (t) => {
   t.ok(a.set('s').add('d') && a.set('s').delete('d'), 'there is room again')
   t.ok(a.set('s').delete('c'), 'the last one')
   clock.run(500)
-  t.deepEqual([[a, b, c].map((store) => values(store)), cellsOf(a, b, c)], [[[], [], []], [1, 1, 1]])
+  t.deepEqual([[a, b, c].map((store) => values(store)), cellsOf(a, b, c)], [[[], [], []], [4, 4, 4]])
   t.end()
 })
 

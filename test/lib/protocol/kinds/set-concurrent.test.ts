@@ -220,6 +220,6 @@ test('keeps the adds of an earlier life of a host, and lets any host remove them
   t.deepEqual(values(b), ['x', 'z'])
   t.ok(b.set('s').delete('z') && b.set('s').delete('x'), 'the adds of both lives go together')
   clock.run(500)
-  t.deepEqual([values(again), values(b), cellsOf(again, b)], [[], [], [1, 1]])
+  t.deepEqual([values(again), values(b), cellsOf(again, b)], [[], [], [3, 3]], 'one tombstone for each element')
   t.end()
 })

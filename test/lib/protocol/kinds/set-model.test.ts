@@ -6,6 +6,7 @@ import * as fc from 'fast-check'
 import test from 'tape'
 import { link, type Limits, type Store } from '../../../../index.js'
 import { addedOf } from '../../../../lib/protocol/kinds/set-body.js'
+import { unpackSeqs } from '../../../../lib/protocol/kinds/set-reach.js'
 import { Clock } from '../../../support/clock.js'
 import { holds } from '../../../support/property.js'
 import { seedsOf } from '../../../sim/seeds.js'
@@ -52,30 +53,45 @@ class Replica {
   }
 }
 
-type Body = [added: number, removed: Record<string, number>, seen?: Record<string, number[]>]
+type Body = [
+  added: number,
+  removed: Record<string, number>,
+  seen?: Record<string, number[]>,
+  start?: 0,
+  from?: 0,
+  spared?: Record<string, string>
+]
 
 /** Computes the elements of a set from all its cells, as the protocol specifies. */
 function fromScratch(store: Store): string[] {
   const cells = (store.explain('s')[0]?.cells ?? []).map((cell) => ({ ...cell, body: cell.body as unknown as Body }))
-  const isOut = (part: string, by: string, add: number): boolean => cells.some(({ part: at, body: [, removed, above] }) => {
-    return (at === part || at === '') && ((removed[by] ?? 0) >= add || above?.[by]?.includes(add) === true)
-  })
+  const isOut = (part: string, by: string, add: number): boolean =>
+    cells.some(({ part: at, body: [, removed, above, , , spared] }) => {
+      const isSpared = unpackSeqs(spared?.[by])?.includes(add) === true
+      return (at === part || at === '') && (((removed[by] ?? 0) >= add && !isSpared) || above?.[by]?.includes(add) === true)
+    })
   const standing = cells.filter(({ part, author: by, body: [add] }) => part !== '' && add > 0 && !isOut(part, by, add))
   return [...new Set(standing.map(({ part }) => part.slice(1)))].sort()
 }
 
-type Step = { what: 'add' | 'delete' | 'clear' | 'cut' | 'heal' | 'pass' | 'restart'; host: number; element: string; ms: number }
+type Step = {
+  what: 'add' | 'delete' | 'clear' | 'compact' | 'cut' | 'heal' | 'pass' | 'restart'
+  host: number
+  element: string
+  ms: number
+}
 
 const step: fc.Arbitrary<Step> = fc.record({
   what: fc.oneof(
     { weight: 6, arbitrary: fc.constant('add' as const) },
     { weight: 4, arbitrary: fc.constant('delete' as const) },
     { weight: 1, arbitrary: fc.constantFrom('clear' as const, 'restart' as const) },
+    { weight: 3, arbitrary: fc.constant('compact' as const) },
     { weight: 4, arbitrary: fc.constant('pass' as const) },
     { weight: 2, arbitrary: fc.constantFrom('cut' as const, 'heal' as const) }
   ),
   host: fc.nat(2),
-  element: fc.constantFrom('x', 'y', 'z'),
+  element: fc.constantFrom('w', 'x', 'y', 'z'),
   ms: fc.constantFrom(0, 1, 20, 60, 500)
 })
 
@@ -101,7 +117,8 @@ class Network {
     else if (what === 'clear') {
       replica.remove(replica.heard.keys())
       set.clear()
-    } else if (what === 'cut') this.cut(i)
+    } else if (what === 'compact') set.compact()
+    else if (what === 'cut') this.cut(i)
     else if (what === 'heal') this.heal()
     else if (what === 'restart') this.restart(i)
     this.clock.run(ms)

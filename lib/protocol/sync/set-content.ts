@@ -1,0 +1,57 @@
+/**
+ * Describes a received change of a set by what it does to the elements, for the rights of a visitor (change-content.ts).
+ *
+ * A store also writes removals that nobody has asked for, to keep a set small. Those leave all elements in the
+ * set, and so do not count as removals. But one that reaches adds which this host lacks may remove anything.
+ */
+import { addedOf, clearPart, removedOf, seenOf } from '../kinds/set-body.js'
+import { clearedIn, survives } from '../kinds/set-removal-lookup.js'
+import type { SetKind } from '../kinds/set.js'
+import { planned } from '../log/change.js'
+import type { Name } from '../log/names.js'
+import type { Seq } from '../log/seq-set.js'
+import { outlasts, startOf } from '../log/uses.js'
+import type { Incoming } from '../replica/incoming.js'
+import type { Replica } from '../replica/replica.js'
+import type { Content } from './access/access.js'
+
+/** `before` is the body that the change replaces. */
+export function setContents(replica: Replica, change: Incoming, body: unknown, before: unknown): Content[] {
+  if (change.part === clearPart) return [{ action: 'remove' }]
+  const element = change.part.slice(1)
+  if (addedOf(body) === 0) return [{ action: 'remove', element }]
+  const isPlain = removedOf(body).size + removedOf(before).size === 0 || replacesAdds(replica, change, body, before)
+  return isPlain ? [{ action: 'add', element }] : [{ action: 'remove', element }, { action: 'add', element }]
+}
+
+/** Whether an add takes the place of those that it removes, or that its cell has removed, so that the element stays. */
+function replacesAdds(replica: Replica, change: Incoming, body: unknown, before: unknown): boolean {
+  const { author, seq, text, part, expire } = change
+  const name = replica.log.names.find('set', text)
+  if (name === undefined || addedOf(body) !== seq || removedOf(body).has(author.id)) return false
+  const cell = planned(author, name, part, expire, body)
+  return outlasts(cell, startOf(name) ?? Infinity) && survives(cell, clearedIn(name)) &&
+    [...removedOf(before).keys()].every((id) => removedOf(body).has(id)) &&
+    [...removedOf(body)].every(([id, upto]) => upto <= Math.max(removedOf(before).get(id) ?? 0, knownUpto(replica, name, id)))
+}
+
+/**
+ * Returns a removal for each element that a clear takes from the set, and so none for a compaction. Returns null if
+ * this host cannot tell, or if the set is hidden from the visitor (`canRead`), and the clear's host has no cell in it.
+ */
+export function removalsOf(replica: Replica, { kind, author, text, part, body }: Incoming, canRead: boolean): Content[] | null {
+  const name = part === clearPart && replica.knowsKind('set') ? replica.log.names.find('set', text) : undefined
+  const clear = name && kind.decode(body, part)
+  if (name === undefined || name.isEmpty || clear === undefined) return null
+  // A host need not have sent the own adds that it has removed again.
+  const isKnown = (id: string, seq: Seq): boolean => id.startsWith(`${author.host}~`) || seq <= knownUpto(replica, name, id)
+  const areAllKnown = [...removedOf(clear)].every(([id, seq]) => isKnown(id, seq)) &&
+    [...seenOf(clear)].every(([id, seqs]) => isKnown(id, seqs.at(-1) as Seq))
+  if (!areAllKnown || (!canRead && name.someCells(1, (cell) => cell.author.host === author.host).length === 0)) return null
+  return [...(kind as SetKind).elementsRemovedBy(name, clear)].map((element) => ({ action: 'remove', element }))
+}
+
+/** The seq up to which no add of an author is still to come. */
+function knownUpto({ log }: Replica, name: Name, id: string): Seq {
+  return Math.max(log.author(id)?.held.have ?? 0, clearedIn(name).uptoOf(id))
+}
