@@ -33,7 +33,8 @@ import { retryBusySync } from './busy-retry.js'
 import { birthOf, type Times } from './copy-detection.js'
 
 needsNode(fsync)
-const [dataSync, fullSync] = [promisify(fdatasync), promisify(fsync)]
+const dataSync = (fd: number): Promise<void> => promisify(fdatasync)(fd)
+const fullSync = promisify(fsync)
 
 /**
  * Error codes of file systems that cannot sync a folder: FAT, network file systems, and shared
