@@ -57,8 +57,11 @@ export class UnsentWrites {
 
   /** Like `keeps`, if peers have also known the name. Its writes are then worth an error, if they are lost. */
   mayLiveOn(name: Name): boolean {
+    const { clock, limits } = this.replica
     const { uses, lastStart = 0 } = name.expiry ?? {}
-    return this.syncedAt > 0 && (uses?.list[0]?.from ?? lastStart) <= this.syncedAt && this.keeps(name)
+    // A peer that is connected is heard only now and then.
+    if (this.syncedAt === 0 || clock() - this.syncedAt <= limits.timeoutMs) return false
+    return (uses?.list[0]?.from ?? lastStart) <= this.syncedAt && this.keeps(name)
   }
 
   /** Call when the sweep leaves such cells. It gets the name again after the next sync, or else at the time that this returns. */

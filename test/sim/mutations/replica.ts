@@ -29,7 +29,7 @@ export const replicaMutations: readonly Mutation[] = [
   },
   {
     name: 'a name is dropped after its grace period, although peers may still revive it',
-    seed: 2,
+    seed: 21,
     history: 'mortal',
     patches: [replace('when a name is dropped', () =>
       function(_kind, end) {
@@ -57,7 +57,7 @@ export const replicaMutations: readonly Mutation[] = [
   },
   {
     name: 'a name can be revived until it is dropped',
-    seed: 3,
+    seed: 185,
     history: 'mortal',
     patches: [replace('which phase a name is in', (real) =>
       function(name) {
@@ -76,12 +76,12 @@ export const replicaMutations: readonly Mutation[] = [
   },
   {
     name: 'a late change of a dropped name counts for the recreated name',
-    story: () => madeAnew().store.counter('n').value !== 1,
+    story: () => madeAnew(false).store.counter('n').value !== 1,
     patches: [replace('whether a change belongs to an earlier name', () => () => false)]
   },
   {
     name: 'each cell expires by itself, at the expiry that its author set',
-    seed: 1,
+    seed: 2,
     history: 'mortal',
     patches: [replace('what a sweep drops', (real) =>
       function() {
@@ -132,7 +132,7 @@ export const replicaMutations: readonly Mutation[] = [
   },
   {
     name: 'a name is dropped at its expiry',
-    seed: 38,
+    seed: 2,
     history: 'mortal',
     patches: [replace('when a name is dropped', () => (_kind, end) => momentOf(end))]
   }

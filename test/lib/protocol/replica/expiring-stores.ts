@@ -123,13 +123,14 @@ export const sorts: Sort[] = [
 ]
 
 /** A change of 5 comes that was under way while its name was dropped, and made anew with 1. `until` is when the name had ended. */
-export function madeAnew(): { clock: Clock; store: Store; hand: FakePeer; until: number } {
+export function madeAnew(hasStart = true): { clock: Clock; store: Store; hand: FakePeer; until: number } {
   const clock = new Clock()
   const store = mortal(clock, 'store')
   const hand = new FakePeer(store.createStream()).hello('a')
   const until = clock.date() + lifeMs
   goTo(clock, until + newMs)
-  store.counter('n', { expire: clock.date() + lifeMs }).increment()
+  store.counter('n').increment(1, hasStart ? { expire: clock.date() + lifeMs } : {})
+  store.counter('n').extend(clock.date() + lifeMs)
   hand.say({ s: [1, 'a~1'], k: 'counter', q: [1], n: ['n'], c: [5], e: [until] })
   clock.run(100)
   return { clock, store, hand, until }
