@@ -10,6 +10,13 @@ const cases: Record<string, Omit<Return, 'kind'>> = {
   'both hosts then restart': { restarts: true },
   'the host has written to it offline': { writesFirst: true },
   'the host forwards it over the line that is cut': { leaf: 'is cut' },
+  'the host has written to it before, and forwards it over the line that is cut': {
+    leaf: 'is cut',
+    writers: ['edge', 'ann', 'hub']
+  },
+  'the host writes to it after the cut, and is cut again': { writesAfterCut: true, cutsTwice: true },
+  'the host has forgotten its writers': { isAlone: true, writers: ['hub', 'ann', 'hub'] },
+  'it has had many writes': { writers: Array.from({ length: 40 }, () => 'ann'), batchBytes: 600 },
   'the host still held it, and has a peer that is about to drop it': { leaf: 'stays connected', awayMinutes: 70 }
 }
 

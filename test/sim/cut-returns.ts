@@ -17,7 +17,15 @@ export type Return = {
   awayMinutes?: number
   /** Whether the returning host writes to the value before it connects. */
   writesFirst?: boolean
-  /** Whether the hub and the returning host restart after the cut. */
+  /** Whether the returning host writes to the value between the cut and its next connection. */
+  writesAfterCut?: boolean
+  /** The hosts that write before the edge leaves, once for each mention. Default: three other hosts. */
+  writers?: string[]
+  /** Whether the writers write nothing else, so that the returning host forgets them. */
+  isAlone?: boolean
+  /** Whether the next connection is cut after as many frames too. */
+  cutsTwice?: boolean
+  /** Whether the hub and the returning host restart after the cut. It does not go with `leaf`. */
   restarts?: boolean
   /** Lets a host return together with the edge, which is its only peer, and says whose line is cut. */
   leaf?: 'stays connected' | 'is cut'
@@ -45,9 +53,11 @@ class Story {
 
   /** Returns whether the line had that many frames to cut after. */
   play(frames: number): boolean {
-    const { awayMinutes = 150, writesFirst, restarts, leaf } = this.plan
-    const writers = ['ann', 'bob', 'cid']
-    const cuts = ['edge', ...writers].map((host) => this.#link('hub', host))
+    const { awayMinutes = 150, writesFirst, writesAfterCut, cutsTwice, restarts, leaf, writers = ['ann', 'bob', 'cid'] } =
+      this.plan
+    const cuts = [...new Set(['edge', ...writers])].filter((host) => host !== 'hub' && host !== 'leaf').map((host) =>
+      this.#link('hub', host)
+    )
     const cutLeaf = leaf === undefined ? null : this.#link('edge', 'leaf')
     for (const host of writers) this.#write(host)
     for (const cut of cuts) cut()
@@ -65,6 +75,9 @@ class Story {
     const wasCut = left <= 0
     ;(cut ?? cutHub)()
     if (restarts === true) { for (const host of [from, to]) this.#stop(host) }
+    if (writesAfterCut === true) this.#write(to)
+    left = frames
+    if (cutsTwice === true) this.#link(from, to, () => (left -= 1) === 0)()
     // That is long enough for a host to drop the value, unless it has heard of the extension.
     this.#clock.run(30 * minute)
     this.#link(from, to)
@@ -114,7 +127,7 @@ class Story {
     if (this.plan.kind === 'set') store.set('value').add(String(this.#written), { expire })
     else store.counter('value').increment(1, { expire })
     // Otherwise the others would forget this writer, and then get all its changes again.
-    store.counter('lasting').increment()
+    if (this.plan.isAlone !== true) store.counter('lasting').increment()
     this.#clock.run(second)
   }
 

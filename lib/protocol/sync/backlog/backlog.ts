@@ -186,7 +186,12 @@ export class Backlog {
     this.resends.addName(name)
   }
 
-  /** Like `resendName`, if the peer has been away and may have dropped the name. */
+  /** Like `resendName`, for a value that the peer may have dropped, and its markers. */
+  resendDropped(value: Name): void {
+    this.dropped.addDropped(value, this.resends)
+  }
+
+  /** Like `resendDropped`, if the peer has been away and may have dropped the name. */
   resendIfDropped(name: Name): void {
     this.dropped.addIfDropped(name, this.resends)
   }

@@ -2,6 +2,7 @@
  * Lists the cells and names that a session sends again, regardless of the peer's version vector.
  */
 import { LazyMap, LazySet } from '../../../base/lazy.js'
+import { boxKind } from '../../kinds/json-body.js'
 import type { Author } from '../../log/author.js'
 import type { Change } from '../../log/change.js'
 import { momentOf } from '../../log/expire-time.js'
@@ -13,7 +14,7 @@ import { isPeersOwn } from './newest-first.js'
 
 /**
  * A cell to resend, or a whole name if `author` is null. `until` is the log's end at that time.
- * `isDropped` marks a name that `addIfDropped` has added, and `isRevival` a cell of `addRevival`.
+ * `isDropped` marks a name of `addDropped`, and `isRevival` a cell of `addRevival`.
  */
 type Resend = { name: Name; author: Author | null; part: string; until: number; isDropped?: true; isRevival?: true }
 
@@ -61,7 +62,7 @@ export class Resends {
    * not over at the peer goes to `later`, which follows the catch-up.
    */
   addIfDropped(name: Name, later: Resends): void {
-    const { number, peer, synced, replica: { clock, lifetimes, limits, nameRules } } = this.session
+    const { number, peer, synced, replica: { clock, lifetimes, limits } } = this.session
     if (synced) return this.checked.clear()
     const { twin } = name
     if ((twin === undefined && name.size === 1) || this.checked.has(name.id)) return
@@ -86,10 +87,17 @@ export class Resends {
     if (keptFrom < Infinity && !has(value, isMissed)) return
     if (!names.some((one) => has(one, (cell) => !isLive(cell) && isHeld(cell)))) return
     const isNotOver = (cell: Change): boolean => cell.expire !== null && lifetimes.overAt(value.kind, cell.expire) > soon
-    // A group's member would take the old cells for over, unless a new one came first.
-    if (!nameRules.believesKnown || (isLarge && has(value, (cell) => isNotOver(cell) && isHeld(cell) && !isKept(cell))))
-      return names.forEach((one) => later.addName(one))
-    this.waiting.set(-value.id, { name: value, author: null, part: '', until: this.log.end, isDropped: true })
+    if (isLarge && has(value, (cell) => isNotOver(cell) && isHeld(cell) && !isKept(cell)))
+      names.forEach((one) => later.addName(one))
+    else this.addDropped(value, later)
+  }
+
+  /** Adds a value that the peer may have dropped, with its markers, in an order that survives a cut (`coveredFirst`). */
+  addDropped(value: Name, later: Resends): void {
+    // A group's member would take the old cells for over, unless a new one came first. A pub's boxes go to members.
+    if (!this.session.replica.nameRules.believesKnown || value.kind === boxKind) {
+      for (const one of [value.markers, value]) if (one !== undefined) later.addName(one)
+    } else this.waiting.set(-value.id, { name: value, author: null, part: '', until: this.log.end, isDropped: true })
   }
 
   /** Whether the peer's version vector covers a change. */
