@@ -170,7 +170,7 @@ export class GroupMoves {
     if ((await requests.check(move.how === 'move' ? id : move.room, move.room)).state === 'current') throw refusal
     const { state, isOwner } = await standingOf(requests, id, room)
     const isClosed = state === 'moved' || state === 'renewed' || state === 'ended'
-    const isOwn = group.isOwner || isOwner || (group.isCreator && state === 'unknown')
+    const isOwn = hasBeenOwner(group) || isOwner || (group.isCreator && state === 'unknown')
     const callers = [...this.#callers].filter((caller) => caller.room === move.room)
     const waiting = isOwn && !isClosed ? waitingError(refusal) : null
     for (const caller of callers) caller.onRefusal(waiting ?? refusal)

@@ -134,6 +134,19 @@ export const removalStories = {
     return ann.profile.tab({ token: await world.pub.issueToken('ann') })
   }),
 
+  ...removal('is called at a device that knows its token to be replaced', async (world, family) => {
+    const { ann, id } = family
+    const token = await world.pub.issueToken('ann')
+    ann.cut()
+    await world.sleep(5_000)
+    assert.equal(ann.row(id).isOwner, false)
+    await callOffline(world, family)
+    await ann.add(id, 'code')
+    ann.profile.setOnline(true)
+    await world.sleep(25_000)
+    return ann.profile.tab({ token })
+  }),
+
   async 'tells the caller of a used quota, and removes the member when it is raised'(world) {
     const { ann, id, link } = await world.family()
     const eve = await world.member('eve', link)
