@@ -59,7 +59,10 @@ export function broken(cause: unknown): GossipError {
 
 /** Returns the error for a failed dial. */
 export function unreached(cause: unknown): GossipError {
-  return noConnection({ why: whyOf(cause), cause })
+  const why = whyOf(cause)
+  const isRefusedElsewhere = /ECONNREFUSED (?!127\.|::1:)/.test(why)
+  const hint = isRefusedElsewhere ? '; a server that was given only a port listens only on its loopback' : ''
+  return noConnection({ why: why + hint, cause })
 }
 
 /** Returns the message of an error. An AggregateError has none, so its parts are joined. */

@@ -9,6 +9,7 @@ import test from 'tape'
 import pull from 'pull-stream'
 import type { GossipError } from '../../../lib/base/errors.js'
 import { connect, createServer, type Connection, type Server } from '../../../addons/entries/tcp.js'
+import { unreached } from '../../../lib/transport/connection.js'
 import { until } from '../../support/deadline.js'
 import { ask, deferred, freePort, Manual, readAll, soon } from '../../support/loopback.js'
 import { hasIPv6 } from '../../support/nodes.js'
@@ -110,10 +111,15 @@ test('fails to listen without a host when the port is taken at ::1', { skip: !ha
   t.equal(server.address(), null)
 })
 
-test('tells a refused dialler that a port alone means the loopback', async (t) => {
+test('tells a dialler that a port alone means the loopback when another machine refuses it', async (t) => {
+  const hint = /only a port.*loopback/
+  t.match(unreached(new Error('connect ECONNREFUSED 192.0.2.1:4000')).message, hint)
+  t.doesNotMatch(unreached(new Error('getaddrinfo ENOTFOUND alpha.example')).message, hint)
   const connected = deferred<GossipError | null>()
-  connect(await freePort(), host, connected.resolve)
-  t.match(String(await soon(connected.promise)), /ECONNREFUSED.*only a port.*loopback/)
+  connect(await freePort(), 'localhost', connected.resolve)
+  const message = String(await soon(connected.promise))
+  t.match(message, /ECONNREFUSED/)
+  t.doesNotMatch(message, hint)
 })
 
 test('listens and dials without a host', async (t) => {
