@@ -18,7 +18,7 @@ const replace = replacerOf({
   'when an expired value is over': method(Lifetimes, (it) => it.overAt),
   'which uses a name shows': method(Uses, (it) => it.shownFrom),
   'which values a catch-up sends whole': method(Resends, (it) => it.addIfDropped),
-  'what is sent again when uses are joined': method(Sessions, (it) => it.resendJoined)
+  'what is sent again when uses are joined': method(Sessions, (it) => it.resendValue)
 })
 
 const nothing = (): void => {}
