@@ -19,8 +19,9 @@ import type { Keys } from './sorted-keys.js'
  *    rows from there, and then gets each later row and change (key-selection.ts).
  * 2. A change touches only the selections of the row's old and new keys.
  * 3. The index keeps no row. Once it is complete, it keeps nothing for a key that was only asked about.
- * 4. Each `value` finds its rows without a pause. `valueSoFar` does that only if the app has chosen to block,
- *    by reading a whole view or its count. That holds for each field separately, even if fields share a build.
+ * 4. An app may take an early answer for a complete index. So from then on, each `value` finds its rows
+ *    without a pause. `useValue` does that only if the app has chosen to block, by reading a whole view.
+ *    Both hold for each field separately, even if fields share a build.
  * 5. Until it is opened, the index is only a guess (likely-fields.ts), and has few entries for each row.
  */
 export class FieldIndex implements Finder {
@@ -42,6 +43,10 @@ export class FieldIndex implements Finder {
     this.#list = build.list
     this.#hasher = new FieldHasher(build.list, field)
     this.#searches = new SearchQueue(build.list, this.#hasher, build.reader.showsAsStored(field))
+  }
+
+  get isReliedOn(): boolean {
+    return this.#hasAnswered && !this.build.isComplete
   }
 
   /** Whether a selection may have rows that the build has not reached. */

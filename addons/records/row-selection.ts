@@ -16,6 +16,8 @@ export type Wanted<Selection = RowSelection> = { readonly selection: Selection; 
 
 /** Knows which rows a selection has: the list itself, or the index of a field. */
 export type Finder = {
+  /** Whether the app relies on each `value` to be complete, although rows may still have to be found. */
+  readonly isReliedOn?: boolean
   keysOf(selection: RowSelection): Keys
   hasFound(wanted: Wanted): boolean
   /** Takes the latest changes, and finds the wanted rows without a pause. */

@@ -9,7 +9,7 @@ import { check } from '../../lib/base/option-rules.js'
 import { ArrayDraft, noRows } from './array-draft.js'
 import { keepWith } from './handle-cache.js'
 import type { List } from './list.js'
-import type { BasicStore } from './port.js'
+import type { BasicStore, Port } from './port.js'
 import { RowFeed, type ChangedRow } from './row-feed.js'
 import type { Row, RowReader } from './row-reader.js'
 import type { RowSelection, Wanted } from './row-selection.js'
@@ -19,6 +19,9 @@ export type Source<Fields> = { store: BasicStore; list: List; reader: RowReader<
 
 /** A window that grows leaves smaller ones behind, so only the latest are cached. */
 const windowsMax = 16
+
+/** The hosts at which a `ready` has resolved. Their apps rely on the window of any list to have its rows. */
+const readyHosts = /* @__PURE__ */ new WeakSet<Port>()
 
 /** A live array of rows. Pass it to `useValue`, or subscribe to it. */
 export class LiveRows<Fields> extends Shown {
@@ -31,6 +34,7 @@ export class LiveRows<Fields> extends Shown {
   /** @internal */
   protected readonly wanted: Wanted
   private readonly draft: ArrayDraft<Row<Fields>>
+  private readonly subscribers = new Set<unknown>()
   private windows: BoundedMap<number, LiveRows<Fields>> | null = null
 
   /** @internal `size` is that of a window; null for all rows. */
@@ -41,13 +45,23 @@ export class LiveRows<Fields> extends Shown {
     this.draft = new ArrayDraft(selection, size, (key) => source.reader.read(source.list.rowAt(key)))
   }
 
-  /** The rows, as the same frozen array until they change. The read blocks while a long list is scanned or indexed; see `ready`. */
+  /**
+   * The rows, as the same frozen array until they change. The read blocks while a long list is scanned or
+   * indexed; see `ready`. A window with a subscriber does not block, and may lack rows until its listener is called.
+   */
   get value(): readonly Row<Fields>[] {
-    this.wanted.selection.finder.complete(this.wanted)
+    this.findUnlessWatched()
     return this.valueSoFar
   }
 
-  /** Like `value`, but a window does not block. It may lack rows until its subscribers are called. */
+  /** @internal Finds the rows without a pause, unless a subscriber will hear of them. */
+  findUnlessWatched(): void {
+    const { source: { list }, wanted, wanted: { selection } } = this
+    const isReliedOn = selection === list.whole ? readyHosts.has(list.port) : selection.finder.isReliedOn
+    if (this.subscribers.size === 0 || isReliedOn === true) selection.finder.complete(wanted)
+  }
+
+  /** Like `value`, but a window never blocks, even before you subscribe. It may lack rows until its subscribers are called. */
   get valueSoFar(): readonly Row<Fields>[] {
     const { draft, wanted, wanted: { size, selection: { finder } } } = this
     const { shown } = draft
@@ -67,9 +81,15 @@ export class LiveRows<Fields> extends Shown {
     return { value: this.toJSON() }
   }
 
-  /** Resolves with the rows once they are found in this host's store. It does not block, nor wait for peers. */
+  /**
+   * Resolves with the rows once they are found in this host's store. It does not wait for peers.
+   *
+   * From then on, the window of every list at this host has its rows when you read its `value`. The windows
+   * and counts of views need the `ready` of one view of their field.
+   */
   async ready(options: Ending = {}): Promise<readonly Row<Fields>[]> {
     await untilAbort(signalIn(options, 'ready'), () => this.wanted.selection.finder.ready(this.wanted))
+    readyHosts.add(this.source.list.port)
     return this.value
   }
 
@@ -109,6 +129,11 @@ export class LiveRows<Fields> extends Shown {
     const run = (): void => store.call(listener)
     const { selection } = this.wanted
     const hasRows = (): boolean => list.isComplete && selection.finder.hasFound(this.wanted)
-    return store.valueListeners.untilClose(selection.listen(() => list.scheduler.runListener(run), hasRows))
+    const stop = selection.listen(() => list.scheduler.runListener(run), hasRows)
+    this.subscribers.add(run)
+    return store.valueListeners.untilClose(() => {
+      this.subscribers.delete(run)
+      stop()
+    })
   }
 }

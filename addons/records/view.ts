@@ -25,18 +25,25 @@ export class LiveValue<Value> extends Shown {
   readonly subscribe: Subscribe
 
   /** @internal */
-  constructor(rows: LiveRows<unknown>, private readonly wanted: Wanted, private readonly read: () => Value | undefined) {
+  constructor(
+    private readonly rows: LiveRows<unknown>,
+    private readonly wanted: Wanted,
+    private readonly read: () => Value | undefined
+  ) {
     super()
     this.subscribe = rows.subscribe
   }
 
-  /** Undefined for a row that is unknown, deleted or invalid. The read blocks while a long list is indexed; see `ready`. */
+  /**
+   * Undefined for a row that is unknown, deleted or invalid. The read blocks while a long list is indexed; see `ready`.
+   * A count with a subscriber does not block, and may be undefined until its listener is called.
+   */
   get value(): Value | undefined {
-    this.wanted.selection.finder.complete(this.wanted)
+    this.rows.findUnlessWatched()
     return this.read()
   }
 
-  /** Like `value`, but a count does not block. It may be undefined until its subscribers are called. */
+  /** Like `value`, but a count never blocks. It may be undefined until its subscribers are called. */
   get valueSoFar(): Value | undefined {
     return this.read()
   }

@@ -10,7 +10,7 @@ import { heapAfterGc } from '../../support/gc.js'
 import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'
-import { countingSchema, fill, longRows, runTurn, titles, titlesSoFar } from './lists.js'
+import { countingSchema, fill, longRows, runTurn, titles } from './lists.js'
 import { playLongViewHistory } from './long-view-history.js'
 
 /** A scanned list. Thread `pN` has the rows N and N + 1,000, and so on. Only the oldest row is in no thread. */
@@ -85,8 +85,8 @@ test('has the newest rows in a window at its first read, and the older ones when
   const { clock, posts } = start()
   const window = posts.where('parent', 'p99').newest(5)
   window.subscribe(() => {})
-  const heard = [titlesSoFar(window)]
-  window.subscribe(() => heard.push(titlesSoFar(window)))
+  const heard = [titles(window)]
+  window.subscribe(() => heard.push(titles(window)))
   for (let turn = 0; turn < 2; turn += 1) await runTurn(clock)
   t.deepEqual(heard, ['2099', '2099 1099 99'])
 })
@@ -132,7 +132,7 @@ test('calls a subscriber when the oldest row leaves its view in any turn of the 
     const { clock, store, posts, answer } = start()
     const { count } = posts.where('parent', 'p1')
     const heard = [await answer(count.ready())]
-    count.subscribe(() => heard.push(count.valueSoFar))
+    count.subscribe(() => heard.push(count.value))
     for (let turn = 0; turn < turns; turn += 1) await runTurn(clock)
     store.register(`post/${'1'.padStart(29, '0')}1`).write({ parent: 'other' })
     clock.run(100)

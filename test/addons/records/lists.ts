@@ -13,11 +13,6 @@ export function titles(rows: LiveRows<{ title?: unknown }>): string {
   return rows.value.map(({ title }) => title).join(' ')
 }
 
-/** The titles that a view shows without blocking. */
-export function titlesSoFar(rows: LiveRows<{ title?: unknown }>): string {
-  return rows.valueSoFar.map(({ title }) => title).join(' ')
-}
-
 /** All that a store holds, also values that have lost. */
 export function cellsOf(store: Store): ChangeView[] {
   const cells: ChangeView[] = []

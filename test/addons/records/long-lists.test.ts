@@ -9,7 +9,7 @@ import { ann, bob, hostOf } from '../signed/hosts.js'
 import { Clock } from '../../support/clock.js'
 import { slow } from '../../support/slow.js'
 import { storeAt } from '../../support/stores.js'
-import { titles, titlesSoFar } from './lists.js'
+import { titles } from './lists.js'
 
 const idOf = (i: number): string => `${String(i).padStart(29, '0')}1`
 
@@ -46,9 +46,9 @@ test('shows no early row in a window before the index has reached it', (t) => {
   const window = list.where('isDone', true).newest(2)
   window.subscribe(() => {})
   list.update(idOf(0), { isDone: true })
-  t.equal(titlesSoFar(window), '1999')
+  t.equal(titles(window), '1999')
   clock.run(100)
-  t.equal(titlesSoFar(window), '1999 1')
+  t.equal(titles(window), '1999 1')
   t.end()
 })
 
@@ -73,15 +73,24 @@ test('has the rows in a window at its first read when nobody subscribes to it, o
   t.deepEqual(windows.map(titles), ['2999 2998', '7', '2999 2998'])
 })
 
-test('has the whole value of a subscribed window or count during a scan, for which only valueSoFar does not block', (t) => {
+test('has the count of a view at its first read when nobody subscribes to it', (t) => {
   const store = storeAt(new Clock(), 'ann')
-  for (const prefix of ['list/', 'view/', 'count/']) fill(store, prefix)
-  const windows = [records(store, 'list/').newest(2), records(store, 'view/').where('title', 7).newest(2)]
-  const { count } = records(store, 'count/').where('title', 7)
-  for (const handle of [...windows, count]) handle.subscribe(() => {})
-  t.deepEqual([windows.map(titlesSoFar), count.valueSoFar], [['', ''], undefined])
-  t.deepEqual([windows.map(titles), count.value], [['2999 2998', '7'], 1])
+  fill(store, 'list/')
+  const { count } = records(store, 'list/').where('title', 7)
+  t.deepEqual([count.valueSoFar, count.value], [undefined, 1])
   t.end()
+})
+
+test('has the rows in the window of any other list when a ready has resolved', async (t) => {
+  const store = storeAt(new Clock(), 'ann')
+  for (const prefix of ['early/', 'late/', 'heard/']) fill(store, prefix)
+  const early = records(store, 'early/').newest(2)
+  early.subscribe(() => {})
+  t.deepEqual([records(store, 'short/').value, early.value], [[], []], 'a window with a subscriber does not block')
+  await records(store, 'short/').ready()
+  records(store, 'heard/').newest(2).subscribe(() => {})
+  const windows = [early, records(store, 'late/').newest(2), records(store, 'heard/').newest(2)]
+  t.deepEqual(windows.map(titles), ['2999 2998', '2999 2998', '2999 2998'])
 })
 
 test("has the rows in an author's window when a timeline is ready, also while a block is applied", slow, async (t) => {

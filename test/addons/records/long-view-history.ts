@@ -110,6 +110,8 @@ class LongViewHistory {
     const firstCheck = chance.pick([0, 3, 3])
     const watches: Watch[] = []
     const answers: Promise<void>[] = []
+    /** The fields of which the app has seen an answer that may need the complete index. */
+    const reliedOn = new Set<keyof Fields>()
     // The build may have indexed the other fields unasked before their first view.
     const firstOfOthers = chance.whole(0, 10)
     for (let turn = 0; turn < 14; turn += 1) {
@@ -129,6 +131,7 @@ class LongViewHistory {
         else {
           answers.push(
             handle.ready().then((value) => {
+              reliedOn.add(field)
               follow()
               assert.deepEqual(value, expected(list, watch), `ready of ${titleOf(watch)}`)
             })
@@ -140,7 +143,10 @@ class LongViewHistory {
       for (let count = chance.pick([0, 1, 3, 20]); count > 0; count -= 1) this.#write()
       await this.#disturb(answers)
       if (turn < firstCheck) continue
-      for (const watch of watches) this.#check(list, watch, style !== 'useValue')
+      for (const watch of watches) {
+        this.#check(list, watch, reliedOn.has(watch.field))
+        if (style !== 'useValue' && typeof watch.size === 'string' && watch.read() !== undefined) reliedOn.add(watch.field)
+      }
       if (style === 'useValue' && list.where('tag', false).count.valueSoFar === undefined)
         this.earlyAnswers += watches.filter((watch) => watch.size === 'count' && watch.read() !== undefined).length
     }
@@ -158,11 +164,11 @@ class LongViewHistory {
     if (chance.odds(0.25)) await whileWorkWaits(this.#machine.clock, () => this.#passExpiry())
   }
 
-  /** In `valueSoFar`, a count may be unknown, and a window may be only the start of its final value. */
-  #check(list: Records<Fields>, watch: Watch, isWhole: boolean): void {
+  /** Until the app relies on it, a count may be unknown, and a window may be only the start of its final value. */
+  #check(list: Records<Fields>, watch: Watch, isReliedOn: boolean): void {
     const wanted = expected(list, watch)
     const found = watch.read()
-    if (isWhole || watch.size === 'all') assert.deepEqual(found, wanted, titleOf(watch))
+    if (isReliedOn || watch.size === 'all') assert.deepEqual(found, wanted, titleOf(watch))
     else if (Array.isArray(found))
       assert.deepEqual(found, (wanted as unknown[]).slice(0, found.length), `the start of ${titleOf(watch)}`)
     else assert.equal(found ?? wanted, wanted, titleOf(watch))

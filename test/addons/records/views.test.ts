@@ -14,7 +14,7 @@ import { heapAfterGc } from '../../support/gc.js'
 import { slow } from '../../support/slow.js'
 import { codeOf, storeAt, storesAt } from '../../support/stores.js'
 import { refuses } from '../../support/thrown.js'
-import { countingSchema, fill, holdsText, titles, titlesSoFar } from './lists.js'
+import { countingSchema, fill, holdsText, titles } from './lists.js'
 import { playViewHistory } from './view-history.js'
 
 const Post = z.object({ title: z.string(), parent: z.string().optional(), tags: z.array(z.string()).default([]) })
@@ -105,9 +105,9 @@ test('builds an index in slices, newest first, and at once for a whole value', a
     fill(store, 'post/', 1_500, (i) => ({ title: String(i), parent: String(i % 500) }))
     const view = records<Record<string, string>>(store, 'post/', schema).where('parent', '499')
     const counts: unknown[] = []
-    view.count.subscribe(() => counts.push(view.count.valueSoFar))
+    view.count.subscribe(() => counts.push(view.count.value))
     view.newest(3).subscribe(() => {})
-    t.deepEqual([titlesSoFar(view.newest(3)), view.count.valueSoFar, schema.reads < 1_000], ['1499', undefined, true])
+    t.deepEqual([titles(view.newest(3)), view.count.value, schema.reads < 1_000], ['1499', undefined, true])
     if (!isPatient) t.equal(titles(view), '499 999 1499')
     const ready = view.count.ready()
     clock.run(100)
