@@ -1,16 +1,19 @@
 /**
- * Keeps a host that has started empty in doubt during its first catch-up, although it expects nobody.
+ * Keeps a host that starts empty and expects no host in doubt during its first catch-up.
  *
  * 1. The *first peers* are those that connect before the host has data and has caught up with a peer.
- *    Each is in doubt until its data has arrived. Later peers are not, so they cannot affect `coherent`.
+ *    Each is in doubt until its data has arrived. Later peers never are, and neither are visitors.
+ *    All peers of a signed store count as visitors, because anyone can make an identity.
  * 2. A first peer that has left after sending a part of its data stays in doubt, until it returns or
  *    another peer has brought data.
- * 3. A visitor may be anyone, and never finish. So its doubt ends when it leaves, or another peer has finished.
+ * 3. A peer that the user has not named may be anyone, and never finish. So the first catch-up
+ *    ends `timeoutMs` after it began.
  */
 import { LazyMap } from '../../base/lazy.js'
 import type { Peer } from '../../protocol/sync/peer.js'
 import type { Session } from '../../protocol/sync/session.js'
 import type { Doubt } from './coherence.js'
+import type { Core } from './core.js'
 
 export class FirstPeers {
   readonly #open = new LazyMap<Session, Doubt>()
@@ -18,26 +21,32 @@ export class FirstPeers {
   #hasCaughtUp = false
   #hasSource = false
   #isOver = false
+  #hasBegun = false
 
   get size(): number {
     return this.#open.size + Number(this.#gone !== null)
   }
 
-  /** Call if the host has started with its journal's data. */
-  skip(): void {
+  /** Call if the host has started with its journal's data, or expects a host. A review must follow. */
+  end(): void {
     this.#isOver = true
+    this.#open.clear()
+    this.#gone = null
   }
 
   doubts(): Doubt[] {
     return [...this.#open.values(), ...this.#gone === null ? [] : [this.#gone]]
   }
 
-  /** Call when a peer that is not expected has identified itself. A review must follow. */
-  connected(session: Session, now: number): void {
-    const { peer, receives, options: { isLocal, isAwaited }, replica } = session
+  /** Call when a peer has identified itself. A review must follow. */
+  connected(session: Session, core: Core): void {
+    const { peer, permit, receives, options: { isLocal, isAwaited }, replica } = session
     this.#isOver ||= this.#hasCaughtUp && replica.log.size > 0
-    if (this.#isOver || peer === null || !receives || isLocal === true || isAwaited === false) return
-    if (peer.greeting.digest !== replica.digest) this.#open.set(session, { host: peer.host, why: 'unclaimed', since: now })
+    const isVisitor = isAwaited === false || permit?.isServer === false || replica.signing !== null
+    if (this.#isOver || peer === null || !receives || isLocal === true || isVisitor) return
+    if (peer.greeting.digest === replica.digest) return
+    if (!this.#hasBegun) this.#begin(core)
+    this.#open.set(session, { host: peer.host, why: 'unclaimed', since: core.clock() })
   }
 
   /** Call when any session has advanced. A review must follow. */
@@ -48,12 +57,11 @@ export class FirstPeers {
     // An empty peer may be as new as this host.
     this.#hasSource ||= session.counts.changesIn > 0
     if (session.counts.changesIn > 0 || session.peer.host === this.#gone?.host) this.#gone = null
-    for (const one of this.#open.keys()) if (isVisitor(one)) this.#open.delete(one)
   }
 
   /** Call when a session has ended. A review must follow. */
   ended(session: Session, now: number): void {
-    if (this.#open.delete(session) && session.counts.changesIn > 0 && !this.#hasSource && !isVisitor(session))
+    if (this.#open.delete(session) && session.counts.changesIn > 0 && !this.#hasSource)
       this.#gone = { host: (session.peer as Peer).host, why: 'disconnected', since: now }
   }
 
@@ -64,8 +72,13 @@ export class FirstPeers {
     for (const [session, doubt] of this.#open) if (doubt.host === host) this.#open.delete(session)
     return this.size < size
   }
-}
 
-function isVisitor({ permit }: Session): boolean {
-  return permit?.isServer === false
+  #begin(core: Core): void {
+    this.#hasBegun = true
+    const cancel = core.time.after(core.limits.timeoutMs, () => {
+      this.end()
+      core.reviewPeers()
+    }, true)
+    void core.streams.idle.then(cancel)
+  }
 }

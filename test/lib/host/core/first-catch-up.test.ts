@@ -35,12 +35,12 @@ test('is not coherent until the data of its first peer has arrived, whatever lat
   t.end()
 })
 
-test('stays in doubt about a first peer that is slow when another has finished, unless it is a visitor', (t) => {
+test('stays in doubt about a first peer that is slow when another has finished, but never about a visitor', (t) => {
   const clock = new Clock()
   const hub = storeAt(clock, 'hub', { authorize: ({ host }) => host !== 'stranger' || { delete: false } })
   for (const host of ['slow', 'stranger']) new FakePeer(hub.createStream()).hello(host)
   new FakePeer(hub.createStream({ expected: false })).hello('unexpected')
-  t.deepEqual(doubtsOf(hub), ['slow unclaimed', 'stranger unclaimed'])
+  t.deepEqual(doubtsOf(hub), ['slow unclaimed'])
   visit(clock, hub, 'quick', 1)
   clock.run(100)
   t.deepEqual([hub.coherent, doubtsOf(hub)], [false, ['slow unclaimed']])
@@ -60,6 +60,35 @@ test('stays in doubt when its first peer leaves in the middle, until a peer has 
   visit(clock, hub, 'other', 1)
   clock.run(100)
   t.equal(hub.coherent, true)
+  t.end()
+})
+
+test('is coherent a minute after its first peer has come, when that peer never finishes or never returns', (t) => {
+  for (const isLeaving of [true, false]) {
+    const clock = new Clock()
+    const hub = storeAt(clock, 'hub')
+    let isTold = false
+    hub.on('coherent', () => void (isTold = true))
+    if (isLeaving) hub.once('change', visit(clock, hub, 'page', 2_000))
+    for (let second = 0; second < 59; second += 1) {
+      if (!isLeaving) new FakePeer(hub.createStream({ onEnd: () => {} })).hello(`stuck${second}`)
+      clock.run(1_000)
+    }
+    t.equal(hub.coherent, false)
+    clock.run(1_100)
+    t.deepEqual([hub.coherent, isTold], [true, true])
+  }
+  t.end()
+})
+
+test('doubts only its expected peers when it has some', (t) => {
+  const clock = new Clock()
+  const hub = storeAt(clock, 'hub')
+  new FakePeer(hub.createStream()).hello('early')
+  link(hub, storeAt(clock, 'twin'))
+  clock.run(1_000)
+  new FakePeer(hub.createStream()).hello('late')
+  t.deepEqual([hub.coherent, doubtsOf(hub)], [true, []])
   t.end()
 })
 
