@@ -19,8 +19,11 @@ import type { Time } from '../../../../lib/base/time.js'
 import { broken, unreached } from '../../../../lib/transport/connection.js'
 import { withLossReported } from '../../../support/warnings.js'
 
-/** The options of a node, its machine's number, and how far its clock is ahead. */
-export type HostOptions = Partial<NodeOptions> & { machine?: number; aheadMs?: number }
+/**
+ * The options of a node, its machine's number, and how far its clock is ahead. `create` can be a
+ * `createNode` of a test, which wraps the transport.
+ */
+export type HostOptions = Partial<NodeOptions> & { machine?: number; aheadMs?: number; create?: typeof createNode }
 
 /** One run of a node. `power`: the machine answers nothing any more. */
 export type Host = { name: string; machine: number; node: GossipNode; state: 'running' | 'stopped' | 'power' }
@@ -94,10 +97,10 @@ export class Fleet {
 
   /** Starts a node. By default it listens on a new machine, or on that of its last run. */
   start(name: string, options: HostOptions = {}): GossipNode {
-    const { aheadMs, machine, ...given } = { ...this.defaults, ...options }
+    const { create = createNode, aheadMs, machine, ...given } = { ...this.defaults, ...options }
     const booted = this.boot(name, { aheadMs, machine })
     const host = this.host(name)
-    host.node = createNode({ ...booted, listen: uriOf(host.machine), ...given })
+    host.node = create({ ...booted, listen: uriOf(host.machine), ...given })
     return host.node.on('backoff', () => {}).on('error', (error) => this.errors.push(error))
   }
 
