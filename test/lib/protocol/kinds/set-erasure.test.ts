@@ -15,12 +15,11 @@ import { storeAt, storesAt } from '../../../support/stores.js'
 import { cellsOf, chain, fakePeer, kept, kind, said, values } from './sets.js'
 
 async function compact(clock: Clock, store: Store): Promise<void> {
-  let isDone = false
-  const done = store.compact().finally(() => isDone = true)
-  do {
+  const done = store.compact()
+  for (let turn = 0; turn < 5; turn += 1) {
     clock.run(500)
     await new Promise(setImmediate)
-  } while (!isDone)
+  }
   return done
 }
 

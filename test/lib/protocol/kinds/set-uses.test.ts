@@ -14,9 +14,15 @@ const [minute, hour] = [60_000, 3_600_000]
 function split(minutes: number, before = (_hub: Store): void => {}) {
   const clock = new Clock()
   const limits = { pingMs: 10 * minute, timeoutMs: hour }
-  const [hub, edge] = ['hub', 'edge'].map((host) => storeAt(clock, host, { limits, audit: false })) as [Store, Store]
+  const [hub, edge, other] = ['hub', 'edge', 'other'].map((host) => storeAt(clock, host, { limits, audit: false })) as [
+    Store,
+    Store,
+    Store
+  ]
   const add = (store: Store, element: string): boolean => store.set('s').add(element, { expire: clock.date() + 5 * minute })
   const cut = link(hub, edge)
+  // A host without any peer keeps its expired cells.
+  link(hub, other)
   for (const element of ['older', 'old']) add(hub, element)
   clock.run(500)
   cut()
@@ -51,6 +57,7 @@ for (const [what, remove] of Object.entries(removals)) {
     test(`keeps the old elements when a host that ${state} them starts the set from empty and ${what}`, (t) => {
       const { hub, add, heal } = split(minutes)
       add(hub, 'new')
+      t.equal(JSON.stringify(hub.explain('s')).includes('=older'), state === 'still holds')
       remove(hub, add)
       t.deepEqual(values(hub), [])
       t.deepEqual(heal(), [['edge', 'old', 'older'], ['edge', 'old', 'older']])
