@@ -4,10 +4,10 @@
  * A store also writes removals that nobody has asked for, to keep a set small. Those leave all elements in the
  * set, and so do not count as removals. But one that reaches adds which this host lacks may remove anything.
  */
-import { addedOf, clearPart, removedOf, seenOf } from '../kinds/set-body.js'
+import { addedOf, clearPart, isElementPart, removedOf, seenOf, startIn } from '../kinds/set-body.js'
 import { clearedIn, survives } from '../kinds/set-removal-lookup.js'
 import type { SetKind } from '../kinds/set.js'
-import { planned } from '../log/change.js'
+import { planned, type Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
 import { outlasts, startOf } from '../log/uses.js'
@@ -17,7 +17,7 @@ import type { Content } from './access/access.js'
 
 /** `before` is the body that the change replaces. */
 export function setContents(replica: Replica, change: Incoming, body: unknown, before: unknown): Content[] {
-  if (change.part === clearPart) return [{ action: 'remove' }]
+  if (!isElementPart(change.part)) return [{ action: 'remove' }]
   const element = change.part.slice(1)
   if (addedOf(body) === 0) return [{ action: 'remove', element }]
   const isPlain = removedOf(body).size + removedOf(before).size === 0 || replacesAdds(replica, change, body, before)
@@ -36,18 +36,21 @@ function replacesAdds(replica: Replica, change: Incoming, body: unknown, before:
 }
 
 /**
- * Returns a removal for each element that a clear takes from the set, and so none for a compaction. Returns null if
- * this host cannot tell, or if the set is hidden from the visitor (`canRead`), and the clear's host has no cell in it.
+ * Returns a removal for each element that a clear takes from the set, and so none for a compaction or a kept span. Returns null if
+ * this host cannot tell. Unless its host has written an element of the set, the visitor must be able to read the set
+ * (`canRead`), and must not reach back to an ended use, whose elements would return.
  */
 export function removalsOf(replica: Replica, { kind, author, text, part, body }: Incoming, canRead: boolean): Content[] | null {
-  const name = part === clearPart && replica.knowsKind('set') ? replica.log.names.find('set', text) : undefined
+  const name = !isElementPart(part) && replica.knowsKind('set') ? replica.log.names.find('set', text) : undefined
   const clear = name && kind.decode(body, part)
   if (name === undefined || name.isEmpty || clear === undefined) return null
   // A host need not have sent the own adds that it has removed again.
   const isKnown = (id: string, seq: Seq): boolean => id.startsWith(`${author.host}~`) || seq <= knownUpto(replica, name, id)
   const areAllKnown = [...removedOf(clear)].every(([id, seq]) => isKnown(id, seq)) &&
     [...seenOf(clear)].every(([id, seqs]) => isKnown(id, seqs.at(-1) as Seq))
-  if (!areAllKnown || (!canRead && name.someCells(1, (cell) => cell.author.host === author.host).length === 0)) return null
+  const isHarmless = canRead && part === clearPart && startIn(clear) >= (startOf(name) ?? Infinity)
+  const isOwnElement = (cell: Change): boolean => cell.author.host === author.host && isElementPart(cell.part)
+  if (!areAllKnown || (!isHarmless && name.someCells(1, isOwnElement).length === 0)) return null
   return [...(kind as SetKind).elementsRemovedBy(name, clear)].map((element) => ({ action: 'remove', element }))
 }
 

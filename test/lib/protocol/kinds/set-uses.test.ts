@@ -2,11 +2,11 @@
  * Tests sets that expire and start from empty at one host, while a host that is cut off keeps them alive.
  */
 import test from 'tape'
-import { link, type Store } from '../../../../index.js'
+import { link, type Store, type Write } from '../../../../index.js'
 import { Clock } from '../../../support/clock.js'
 import { storeAt } from '../../../support/stores.js'
 import { thrown } from '../../../support/thrown.js'
-import { fakePeer, said, values } from './sets.js'
+import { fakePeer, kept, said, values } from './sets.js'
 
 const [minute, hour] = [60_000, 3_600_000]
 
@@ -73,6 +73,31 @@ test('keeps elements cleared when their host clears the set again after it has e
     hub.set('s').clear()
   }
   t.deepEqual(heal(), [['edge'], ['edge']])
+  t.end()
+})
+
+test('joins the uses of a peer by a span whose cell the hub has overwritten, also under a rule on elements', (t) => {
+  for (const how of ['add', 'delete']) {
+    const clock = new Clock()
+    const rights = { sets: true, expire: true, delete: true, write: ({ element }: Write) => element === 'α' || how === 'delete' }
+    const [a, away] = [storeAt(clock, 'α'), storeAt(clock, 'away', { authorize: () => rights })]
+    const write = (store: Store, element: string, minutes: number): void => {
+      store.set('s').add(element, { expire: clock.date() + minutes * minute })
+      if (how === 'delete' && store === a) a.delete({ kind: 'set', name: 's' })
+    }
+    write(away, 'first', 2)
+    write(a, 'α', 5)
+    clock.run(4 * minute)
+    write(away, 'second', 10)
+    clock.run(2 * minute)
+    const heard = kept(a)
+    write(a, 'α', 5)
+    link(a, away)
+    clock.run(5_000)
+    const expected = how === 'add' ? ['first', 'second', 'α'] : ['first', 'second']
+    t.deepEqual([values(a), values(away), away.doubts()], [expected, expected, []], how)
+    t.notOk(heard.some(({ part }) => part.startsWith('@')), 'no listener hears of the span')
+  }
   t.end()
 })
 

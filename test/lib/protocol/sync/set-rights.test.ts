@@ -158,3 +158,19 @@ for (const [what, [rights, name]] of Object.entries(strangers)) {
     t.end()
   })
 }
+
+test('brings back no expired element for a visitor that may not write the set', (t) => {
+  const { clock, hub, refused } = hubWith(() => ({ sets: true, write: () => false }))
+  const start = clock.date()
+  hub.set('s').add('expired', { expire: start + 1_000 })
+  clock.run(2_000)
+  const expire = start + 60_000
+  hub.set('s').add('new', { expire })
+  fakePeer(hub, 'eve').say({
+    ...said('eve~1', 1, [1, '', [0, {}, {}, start]], [2, `@${start}`, [0, {}, start]]),
+    e: [expire, expire]
+  })
+  clock.run(100)
+  t.deepEqual([values(hub), refused], [['new'], ['right by us', 'right by us']])
+  t.end()
+})
