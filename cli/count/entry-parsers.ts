@@ -126,8 +126,7 @@ class LineParser implements EntryParser {
       : isByWord
       ? columnAt(text, Number(by), null)
       : fieldOf(text, by, notes)
-    // The writer may be in the middle of the first line.
-    if (this.hasNewline) notes.noteField(value !== null)
+    notes.noteField(value !== null)
     return { bytes: line.bytes, name: this.names.of(value) }
   }
 

@@ -204,7 +204,7 @@ test('finds a JSON field when keys have dots, numbers are long, or the value is 
   }, 'other values')
   const { warnings } = await counted('{"a":1}\n{"a":1,}\n', 'a')
   t.match(warnings.join(), /not JSON.* The first is: \{"a":1,\}/)
-  t.match(await refusal('{"status":200}\n', 'staus'), /no line has the field staus/)
+  for (const end of ['\n', '']) t.match(await refusal(`{"status":200}${end}`, 'staus'), /no line has the field staus/)
 })
 
 test('finds a column of CSV, TSV or text by number or by name', async (t) => {
