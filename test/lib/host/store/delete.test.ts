@@ -266,7 +266,7 @@ test('deletes the other names, and then rejects, when deleteAll meets a budget',
   const store = storeAt(new Clock(), 'a', { kinds: [budget] })
   store.use(budget, 'a/1').grant(1)
   for (const name of ['a/1', 'a/2']) store.counter(name).increment()
-  t.equal(await store.deleteAll({ prefix: 'a/' }).catch(({ code }) => code), 'ERR_OPTION')
+  t.match(await store.deleteAll({ prefix: 'a/' }).then(String, String), /ERR_OPTION.*"budget".*Pass kind/)
   t.deepEqual(store.names(), [{ kind: 'budget', name: 'a/1' }])
   t.equal(await store.deleteAll({ prefix: 'a/', kind: 'counter' }), 0, 'with a kind, it leaves the budget alone')
 })
