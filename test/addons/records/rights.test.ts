@@ -9,10 +9,13 @@ import { Clock, doneIn } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { day, holdsText, titles } from './lists.js'
 
-function start(rights: Rights) {
+function start(rights: Rights, newestFirst = false) {
   const clock = new Clock()
   const refused: string[] = []
-  const server = storeAt(clock, 'server', { authorize: () => rights }).on('refused', ({ code }) => refused.push(code))
+  const server = storeAt(clock, 'server', { authorize: () => rights, newestFirst }).on(
+    'refused',
+    ({ code }) => refused.push(code)
+  )
   const page = storeAt(clock, 'page').on('refused', () => {})
   const sync = (): void => void meet(clock, page, server)
   return { clock, server, page, refused, sync, ours: records(server, 'topic/'), theirs: records(page, 'topic/') }
@@ -104,6 +107,15 @@ test('stores no part of a refused update when it falls on the end of a frame', a
   for (const id of ids) theirs.update(id, { title: 'x'.repeat(10_000), status: 'approved' })
   sync()
   t.deepEqual(ours.value, ids.map((id) => ({ id, title: '', status: '' })))
+})
+
+test('stores no part of a refused update when the server asks for the newest changes first', async (t) => {
+  const { sync, ours, theirs } = start(noStatus, true)
+  const ids = Array.from({ length: 60 }, () => ours.insert({ title: '', status: '', note: '' }))
+  sync()
+  for (const id of ids) theirs.update(id, { title: 'Taxi', status: 'approved', note: 'paid' })
+  sync()
+  t.deepEqual(ours.value.filter(({ title, note }) => title !== '' || note !== ''), [])
 })
 
 test('accepts an update whole when one of its fields ends the right to the others', async (t) => {

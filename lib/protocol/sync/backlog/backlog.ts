@@ -23,7 +23,7 @@ import { SeqSet, type Seq } from '../../log/seq-set.js'
 import type { Name } from '../../log/names.js'
 import type { VectorEntry } from '../../wire/parse.js'
 import type { AckSender } from '../vectors/ack-sender.js'
-import type { Batch } from './batch.js'
+import { continuesUpdate, type Batch } from './batch.js'
 import { SharedOrder } from './catch-up-order.js'
 import { FullPass, startsMax } from './full-pass.js'
 import { HeldBackChanges } from '../mesh/held-back-changes.js'
@@ -477,7 +477,8 @@ export class Backlog {
     for (const round of this.rounds()) {
       for (const [author, rest] of this.catchUp) {
         if (isPeersOwn(author, this.session.peer) || rest.ledAbove === rest.have) continue
-        const have = Math.max(rest.have, round(author, rest.have))
+        let have = Math.max(rest.have, round(author, rest.have))
+        while (have > rest.have && continuesUpdate(author.liveAt(have))) have -= 1
         if (have >= Math.min(rest.ledAbove, author.highest)) continue
         const lack = { ...rest, have, isLead: true }
         rest.ledAbove = have

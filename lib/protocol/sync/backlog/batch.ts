@@ -154,11 +154,11 @@ export function bytesOf({ name, part, body }: Change, kind: Kind): number {
 }
 
 /** Whether the next change of a change's author is an edit of the same update. */
-function continuesUpdate(change: Change): boolean {
+export function continuesUpdate(change: Change | undefined): boolean {
   const keyOf = (one: Change | undefined): string | undefined =>
     one?.name.kind === 'register' ? updateOf(one.name.text, (one.body as RegisterWrite).stamp) : undefined
   const key = keyOf(change)
-  return key !== undefined && key === keyOf(change.author.liveAt(change.seq + 1))
+  return key !== undefined && key === keyOf(change?.author.liveAt(change.seq + 1))
 }
 
 /** Whether a change belongs into a group. A sealed group stays sorted, so it is one message. */
