@@ -43,12 +43,12 @@ export class BudgetLives {
 
   /**
    * Takes over the previous life's rights, if the new life began because this process's clock was
-   * corrected. No other process can spend them then. After a start from an old copy of
+   * corrected, or while it was cut off. No other process can spend them then. After a start from an old copy of
    * a journal, they may be spent already.
    */
   takeOver(before: string): void {
-    const { clock, clockSetback, log } = this.replica
-    if (!clockSetback.isEarly(clock(), log.author(before)?.lostAt)) return
+    const { clock, clockSetback, log, unsent } = this.replica
+    if (unsent.endedLife !== before && !clockSetback.isEarly(clock(), log.author(before)?.lostAt)) return
     for (const name of [...log.names]) {
       const rights = name.kind === this.kind.kind ? this.kind.rights(name, before) : 0
       if (rights > 0) this.writer.put(name, takenFrom(before), rights)

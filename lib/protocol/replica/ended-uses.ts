@@ -50,6 +50,24 @@ export function dropOldestUse(replica: Replica, expiry: Expiry, max: number): nu
   return dropped.length
 }
 
+/** Whether a cell with that start can join the cells of a name that is over. Both must have a start. */
+export function canFollow({ expiry }: Name, start = 0): boolean {
+  return start > 0 && (expiry?.lastStart ?? 0) > 0
+}
+
+/** Call before a cell without a start is stored. It must not join an earlier use that has a start, and is over. */
+export function dropOverUses(replica: Replica, expiry: Expiry): void {
+  while (replica.clock() >= overAtOf(replica, expiry) && expiry.uses?.list[0]?.from !== 0)
+    dropOldestUse(replica, expiry, Infinity)
+}
+
+/** Whether the oldest use of a name may go at that time. One without a start would swallow a value that begins without one. */
+export function canDropUse(replica: Replica, expiry: Expiry, at: number): boolean {
+  if (at < dropAtOf(replica, expiry)) return false
+  const { from, to } = expiry.uses?.list[0] as Use
+  return from === 0 || !replica.unsent.keeps(expiry.name, to)
+}
+
 /** Call after a change was stored. If it has taken the space of ended uses (`Quota.exceeded`), they go now. */
 export function makeSpaceInName(replica: Replica, { author, name: { expiry } }: Change): void {
   if (expiry?.uses == null || replica.quota.fillOf(author) <= 1) return

@@ -2,7 +2,7 @@
  * Keeps this host's writes to a counter or set that has expired while it was cut off.
  *
  * Its peers may have kept that name alive, and may lack those writes. So they stay until this host has been in
- * sync with a peer that it expects. This decides only when cells are dropped, and never what a value is.
+ * sync with a peer that it expects.
  */
 import { LazySet } from '../../base/lazy.js'
 import type { Expiry } from '../log/name-expiry.js'
@@ -22,6 +22,9 @@ export class UnsentWrites {
   /** When this host was last in sync with a peer that it expects; 0 if it never was. The journal may have an earlier time. */
   syncedAt = 0
   #storedAt = 0
+  /** The last life that `protect` has ended. The next one may spend its budgets. */
+  endedLife: string | null = null
+  #isRenewed = false
   /** The names that the sweep has left. */
   readonly #kept = new LazySet<Expiry>()
 
@@ -35,6 +38,7 @@ export class UnsentWrites {
   noteSync(): void {
     const { clock, lifetimes, writer } = this.replica
     this.syncedAt = Math.floor(clock())
+    this.#isRenewed = false
     if (lifetimes.size > 0 && Math.abs(this.syncedAt - this.#storedAt) > dayMs) {
       this.#storedAt = this.syncedAt
       writer?.keepOwner()
@@ -62,6 +66,18 @@ export class UnsentWrites {
     // A peer that is connected is heard only now and then.
     if (this.syncedAt === 0 || clock() - this.syncedAt <= limits.timeoutMs) return false
     return (uses?.list[0]?.from ?? lastStart) <= this.syncedAt && this.keeps(name)
+  }
+
+  /**
+   * Call before a write drops a name that is over. A count without a start would replace this host's old total at
+   * peers that have kept the counter alive. So this host goes on as a new author, once until its next sync.
+   */
+  protect(name: Name): void {
+    const { replica, replica: { own } } = this
+    if (this.#isRenewed || !name.kind.startsWith('counter') || name.find(own, '') === undefined || !this.keeps(name)) return
+    this.#isRenewed = true
+    this.endedLife = own.id
+    replica.beginNewLife()
   }
 
   /** Call when the sweep leaves such cells. It gets the name again after the next sync, or else at the time that this returns. */

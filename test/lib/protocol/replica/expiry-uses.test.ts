@@ -100,6 +100,24 @@ for (const [expect, cells] of [[['hub'], 1], [[], 0]] as const) {
   })
 }
 
+test('keeps its earlier counts when it counts offline without an expiry, in a counter that the hub has kept alive', (t) => {
+  const net = new Net()
+  const [hub, edge, lives] = [net.start('hub'), net.start('edge'), [] as unknown[]]
+  const cut = net.dial(edge.on('life', (life) => lives.push(life)), hub)
+  const count = (n: number): void => {
+    edge.counter('n').increment(n)
+    edge.counter('n').extend(edge.now() + 20 * minute)
+    net.clock.run(second)
+  }
+  count(100)
+  cut()
+  net.keepAlive(hub, 4)
+  count(1_000)
+  net.dial(edge, hub)
+  t.deepEqual([valuesOf(hub, edge), lives.length], [[1_104, 1_104], 1])
+  t.end()
+})
+
 test('keeps unsent counts only in half of its space', (t) => {
   const net = new Net()
   const edge = net.start('edge', { expect: ['hub'], limits: { cellsMax: 20 } })
