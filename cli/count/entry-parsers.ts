@@ -95,13 +95,13 @@ class LineParser implements EntryParser {
 
   *end(isFinal: boolean): Generator<LogEntry> {
     const { notes } = this.plan
-    for (const line of this.lines.end()) if (isFinal || !waits(line, this.decoder, this.plan)) yield this.entry(line)
+    for (const line of this.lines.end()) if (isFinal || !waits(line, this.decoder, this.plan)) yield this.entry(line, isFinal)
     if (this.joiner.hasUnfinished) {
       notes.once('unfinished', 'a container wrote a line whose last part is missing; the line counts when that part is read.')
     }
   }
 
-  private entry(record: Line): LogEntry {
+  private entry(record: Line, isFinal = false): LogEntry {
     const { by, format, notes } = this.plan
     const line = this.joiner.take(record)
     const text = line === null ? null : textOf(line, this.decoder, this.plan)
@@ -126,7 +126,8 @@ class LineParser implements EntryParser {
       : isByWord
       ? columnAt(text, Number(by), null)
       : fieldOf(text, by, notes)
-    notes.noteField(value !== null)
+    // The writer may be in the middle of the first line.
+    if (this.hasNewline || isFinal) notes.noteField(value !== null)
     return { bytes: line.bytes, name: this.names.of(value) }
   }
 
