@@ -320,6 +320,19 @@ test('waits for an expected peer when a write is hidden from the connected one',
   t.equal(await outcomeOf(clock, call), 'backup')
 })
 
+test('waits for a stream with an id that has not answered yet, when a write is hidden from the connected peer', async (t) => {
+  const clock = new Clock()
+  const { hub } = hubWithVisitor(clock)
+  const [stream] = ['backup', 'spare'].map((id) => hub.createStream(id)) as [ReturnType<Store['createStream']>]
+  hub.register('private/note').write('hello')
+  const [one, two] = [hub.settled({ peers: 1 }), hub.settled({ peers: 2 })]
+  t.equal(await outcomeOf(clock, one), 'waits')
+  join(stream, storeAt(clock, 'backup').createStream())
+  t.deepEqual([await outcomeOf(clock, one), await outcomeOf(clock, two)], ['backup', 'waits'])
+  hub.forget('spare')
+  t.equal(await outcomeOf(clock, two), 'ERR_RIGHT')
+})
+
 test('counts a filtered peer again when the hidden write has expired', async (t) => {
   const clock = new Clock()
   const { hub } = hubWithVisitor(clock)
