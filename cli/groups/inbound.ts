@@ -145,7 +145,6 @@ export class InboundConnections {
       this.#guests.delete(link)
     } else if (!this.groups.rules.isRetired(name) && !this.groups.rules.isHeld(name)) {
       this.log.noteUnknownRoom(link.from, name)
-      this.groups.findTypo(name).catch((error: unknown) => this.log.noteError(error, null))
     }
   }
 

@@ -79,13 +79,6 @@ export class PubLog extends BaseLog {
     this.#sayRarely('restored', 'restored', { records }, text)
   }
 
-  noteTypo(listed: string, meant: string): void {
-    const text = `the ticket of the room ${
-      this.#named(listed)
-    } has one wrong character, so the room ${meant} waits: copy it again`
-    this.once(`typo ${listed}`, '', 'typo', { ...this.#fieldsOf(listed), meant }, text)
-  }
-
   noteWrongTickets(why: string): void {
     this.once('tickets', why, 'tickets', { why }, `the old tickets stay: ${why}`)
   }

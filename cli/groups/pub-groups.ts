@@ -24,13 +24,9 @@ import { concernsAllRooms, folderFaultOf } from './storage-faults.js'
 import { PubFolder, type PubStorage } from './storage.js'
 import { countServed, keptMsOf, surveyOf, type Survey } from './room-survey.js'
 import type { TicketChange, Tickets } from './tickets.js'
-import { roomsNear } from './ticket-typos.js'
 
 /** The refusals that the bound of a room's bytes causes. */
 const fullCodes: ReadonlySet<string> = new Set(['room', 'share', 'unknown'])
-
-/** The unused tickets, from the file's end, that are searched for a typing error. */
-const suspectsMax = 5
 
 export class PubGroups {
   /** The changes that rooms have refused since the start, by code. */
@@ -45,8 +41,6 @@ export class PubGroups {
   readonly #fullAt = new Map<string, { bytes: number; bytesMax: number }>()
   #survey: Promise<Survey> | null = null
   #surveyDueAt = 0
-  /** The unused rooms of the file, by the rooms that they may be meant to be. */
-  #suspects: Promise<Map<string, string>> | null = null
 
   private constructor(
     readonly host: string,
@@ -121,7 +115,6 @@ export class PubGroups {
 
   /** Tells the members about new rooms, and closes the removed ones. */
   review({ removed }: TicketChange): void {
-    this.#suspects = null
     this.#surveyDueAt = 0
     this.rooms.review()
     for (const name of removed) if (this.rooms.cache.find(name) !== undefined) this.rooms.review(name)
@@ -163,26 +156,9 @@ export class PubGroups {
     return this.slicer.run(countServed(this))
   }
 
-  /** Logs it if the file seems to have the ticket of this unknown room, with a typing error. */
-  async findTypo(room: string): Promise<void> {
-    if (this.tickets.size === 0) return
-    this.#suspects ??= this.#listSuspects()
-    const listed = (await this.#suspects).get(room)
-    if (listed !== undefined) this.log.noteTypo(listed, room)
-  }
-
   #roomFailures(): Error[] {
     const unwritable = this.rooms.cache.rooms().filter(({ store }) => store?.isUnwritable === true)
     return unwritable.flatMap(({ store }) => (store && journalOf(store.core)?.failure) ?? [])
-  }
-
-  async #listSuspects(): Promise<Map<string, string>> {
-    const sizes = await this.storage.sizesOf(this.rooms)
-    const suspects = new Map<string, string>()
-    for (const listed of [...this.tickets.rooms()].filter((room) => !sizes.has(room)).slice(-suspectsMax)) {
-      for (const meant of await roomsNear(this.tickets.ticketOf(listed) ?? '')) suspects.set(meant, listed)
-    }
-    return suspects
   }
 
   /** Drops the rooms without a ticket whose files the operator has deleted. */

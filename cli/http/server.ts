@@ -4,7 +4,6 @@
  * An unexpected error is answered with 500 and passed to `onError`. The server keeps running.
  */
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
-import type { Duplex } from 'node:stream'
 import { setImmediate as turn, setTimeout as wait } from 'node:timers/promises'
 import { GossipError } from '../../lib/base/errors.js'
 import { http } from '../../lib/transport/lazy-builtins.js'
@@ -21,7 +20,6 @@ import { refuseMalformed } from './malformed-requests.js'
 import { isForMonitors, isProbe } from './routes/probes.js'
 import { nearest } from './query.js'
 import { targetOf } from './request-target.js'
-import { encodedRequest, ReplayedSocket, type ParseError } from './unencoded-urls.js'
 
 export type HttpServerOptions = {
   routes: readonly Route[]
@@ -57,8 +55,6 @@ export class HttpServer {
   private readonly onError: (error: unknown, during: string) => void
   /** The responses of open event streams. */
   private readonly streams = new Set<ServerResponse>()
-  /** Sockets that a `ReplayedSocket` reads. Their own parser keeps reporting errors. */
-  private readonly replayed = new WeakSet<Duplex>()
   private isEnding = false
 
   constructor(private readonly options: HttpServerOptions) {
@@ -73,7 +69,7 @@ export class HttpServer {
     }
     this.http = http().createServer(patience, (request, response) => void this.serve(request, response))
     this.connections = new ConnectionLimit(this.http, connectionsMax)
-    this.http.on('clientError', (error, socket) => this.onClientError(error, socket))
+    this.http.on('clientError', (error, socket) => refuseMalformed(error, socket, this.connections.isBusy(socket)))
     this.http.on('error', (error) => {
       if (this.http.listening) this.onError(error, 'accepting connections')
     })
@@ -98,8 +94,6 @@ export class HttpServer {
    * @throws Refusal
    */
   admit(raw: IncomingMessage): void {
-    // A link needs a real socket.
-    if (raw.socket instanceof ReplayedSocket) throw new Refusal(400, 'the address of a WebSocket must be percent-encoded.')
     const token = new URLSearchParams(/\?([^#]*)/.exec(raw.url ?? '')?.[1]).get('token')
     this.guard?.check(
       { headers: token === null ? raw.headers : { ...raw.headers, authorization: `Bearer ${token}` } },
@@ -136,15 +130,6 @@ export class HttpServer {
     await closed
   }
 
-  private onClientError(error: ParseError, socket: Duplex): void {
-    if (this.replayed.has(socket)) return
-    const isBusy = this.connections.isBusy(socket)
-    const request = isBusy || this.isEnding || socket instanceof ReplayedSocket ? null : encodedRequest(error)
-    if (request === null || !this.connections.release(socket)) return refuseMalformed(error, socket, isBusy)
-    this.replayed.add(socket)
-    this.http.emit('connection', new ReplayedSocket(socket, request))
-  }
-
   private async serve(raw: IncomingMessage, response: ServerResponse): Promise<void> {
     // A client that disconnects during the response is not an error of the server.
     response.on('error', () => {})
@@ -152,7 +137,7 @@ export class HttpServer {
     // The connection was already refused. Only drain the request.
     if (begun === null) return void raw.resume()
     response.once('close', begun.end)
-    if (begun.late || raw.socket instanceof ReplayedSocket) response.setHeader('connection', 'close')
+    if (begun.late) response.setHeader('connection', 'close')
     let answer: Answer
     try {
       answer = await this.answer(raw, begun)

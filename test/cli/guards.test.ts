@@ -102,7 +102,7 @@ test('notices a proxy by its signs when it has no guard at all', async (t) => {
   t.equal((await ask(port, '/names', afar)).status, 403)
   t.equal((await ask(port, '/names', { headers: { host: '192.0.2.1' } })).status, 403, 'a port was forwarded')
   t.match(await raw(port, 'GET /names HTTP/1.0\r\nhost: 127.0.0.1\r\n\r\n'), /^HTTP\/1.1 403/, 'as an older nginx asks')
-  t.match(await raw(port, 'GET /names?search=é HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n'), /^HTTP\/1.1 200/)
+  t.equal((await ask(port, '/names')).status, 200, 'its own machine reads')
 })
 
 test('shows values to other machines only when they have the token, also if a proxy publishes the loopback', async (t) => {

@@ -67,7 +67,7 @@ test('refuses text that is not UTF-8, unless the request names its charset', asy
   const has = async (query: string): Promise<unknown> => (await read<{ value: unknown }>(port, `/sets/s?has=${query}`)).value
   t.deepEqual([await has('%C3%A9'), await has('100%'), await has('100%25'), await has('a+b')], [true, true, true, true])
   const latin1 = Buffer.from('GET /sets/s?has=é HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n', 'latin1')
-  t.match(await raw(port, latin1), /^HTTP\/1\.1 400 [^]*the query is not encoded properly/)
+  t.match(await raw(port, latin1), /^HTTP\/1\.1 400 /)
   for (const path of ['/sets/s?has=%E9', '/counters/%E9', '/counters/100%'])
     t.match(refusal(await ask(port, path)).join(' '), /^400 the (address|query|path) is not encoded properly/)
   t.match(
@@ -93,21 +93,9 @@ test('refuses text that is not UTF-8, unless the request names its charset', asy
   t.deepEqual(await write(Buffer.from('{"value":"\x80"}', 'latin1'), 'application/json; charset=windows-1252'), [200, '€'])
 })
 
-test('reads, writes and streams when the URL has unencoded UTF-8, as curl sends it', async (t) => {
-  const { port } = await served(t, 'α', '--http-write')
-  // Node's client sends each character of a path as one byte.
-  const bytes = (path: string): string => Buffer.from(path).toString('latin1')
-  const stream = events(t, port, bytes('/events?names=é😀&old=1'))
-  const value = 'x'.repeat(10_000)
-  const body = JSON.stringify({ value }).padEnd(500_000)
-  const headers = { 'content-type': 'application/json' }
-  t.equal((await ask(port, bytes('/registers?name=é😀'), { method: 'POST', headers, body: Buffer.from(body) })).status, 200)
-  t.equal((await read<{ value: string }>(port, bytes('/registers/é😀'))).value, value)
-  t.equal((await read<{ found: number }>(port, bytes('/names?search=é'))).found, 1)
-  t.equal((await ask(port, bytes('/names?search=é'), { headers: { host: 'evil.example' } })).status, 421)
-  await until(() => stream.text().includes('"name":"é😀"'))
-  t.match(stream.text(), /event: change/)
-  t.match(await raw(port, 'GET /names?search=\u0001é HTTP/1.1\r\nhost: localhost\r\n\r\n'), /^HTTP\/1\.1 400 /)
+test('refuses a URL with unencoded UTF-8, and says how to encode it', async (t) => {
+  const { port } = await served(t, 'α')
+  t.match(await raw(port, 'GET /names?search=é HTTP/1.1\r\nhost: localhost\r\n\r\n'), /^HTTP\/1\.1 400 [^]*%C3%A9/)
 })
 
 test('a compressed body is refused as such', async (t) => {

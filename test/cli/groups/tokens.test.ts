@@ -77,16 +77,6 @@ test('logs each waiting group of one address, up to a bound', async (t) => {
   }
 })
 
-test('names a listed ticket when it differs from that of a waiting group in one character', async (t) => {
-  const { group, group: { ticket } } = await newGroup()
-  const { pub, tcp } = await pubOf(
-    t,
-    filesOf(`${ticket.slice(0, 20)}${ticket[20] === 'l' ? 'I' : 'l'}${ticket.slice(21)} # Family`)
-  )
-  await memberOf(t, 'ann', group, tcp)
-  t.equal((await pub.says(/\(Family\) has one wrong character, so the room (\S+)/))[1], group.room)
-})
-
 test("names an operator's mistake, and repeats no token and no password", async (t) => {
   const [{ journal }, { room }] = [filesOf(''), await newKey()]
   const token = await says(t, ['token', 'issue', 'ann', '--journal', journal])
