@@ -3,7 +3,8 @@
  */
 export { Chance } from '../sim/chance.js'
 export { checks, faultsOf } from '../sim/checks/all.js'
-export type { Bounds, Check, ChecksOptions, Place, Sparing } from '../sim/checks/all.js'
+export type { ChecksOptions } from '../sim/checks/all.js'
+export type { Check, Place, Sparing } from '../sim/checks/check.js'
 export { VirtualClock } from '../sim/clock.js'
 export { duplexFaults, sourceFaults, throughFaults } from '../sim/conformance/conformance.js'
 export type {
@@ -15,8 +16,6 @@ export type {
   ThroughSubject,
   Trying
 } from '../sim/conformance/conformance.js'
-export { FaultyDisk } from '../sim/disk.js'
-export type { DiskFaults } from '../sim/disk.js'
 export { drawing } from '../sim/spread-drawing.js'
 export type { Arrival, Spread, Spreads } from '../sim/spread-drawing.js'
 export { foeKinds, foes } from '../sim/adversaries/foes.js'
@@ -39,6 +38,4 @@ export { pairsOf, topologyOf } from '../sim/topology.js'
 export type { Pair, Topology } from '../sim/topology.js'
 export { Work } from '../sim/workload.js'
 export type { Weights, WorkOptions } from '../sim/workload.js'
-export type { EventBounds } from '../sim/checks/events.js'
-export type { DiskFile, DiskReader } from '../journal/file/disk.js'
 export type { AdversaryLink } from '../sim/adversaries/adversary-link.js'

@@ -10,7 +10,7 @@
  */
 import { expiringRegister } from '../../addons/entries/kinds.js'
 import { Network, type SimHost, type SimLink } from '../../addons/entries/sim.js'
-import { agreement } from '../../addons/sim/checks/all.js'
+import { agreement } from './checks/all.js'
 import { cellsOf, replicaOf } from '../../addons/sim/checks/check.js'
 import type { Shelf } from '../../addons/sim/journal.js'
 import { HandOvers, stepMs } from './hand-overs.js'

@@ -4,7 +4,8 @@
  */
 import test from 'tape'
 import { isSame } from '../../lib/protocol/log/change.js'
-import { checks, faultsOf, Simulation } from '../../addons/entries/sim.js'
+import { Simulation } from '../../addons/entries/sim.js'
+import { checks, faultsOf } from './checks/all.js'
 import { find, type Mutation } from './mutations.js'
 import { replace } from './plant.js'
 import { faultsIn, seedsOf, testOnce, toldOf } from './seeds.js'

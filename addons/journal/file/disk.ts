@@ -1,6 +1,6 @@
 /**
  * The file operations that a journal needs. `Folder` implements them with node:fs, and
- * addons/sim/disk.ts simulates a faulty disk.
+ * test/sim/disk.ts simulates a faulty disk.
  *
  * All methods throw or reject with the system's error.
  */

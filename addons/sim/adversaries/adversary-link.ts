@@ -8,7 +8,7 @@ import { ignore, type Duplex, type Source, type SourceCallback } from '../../../
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import type { Frame, Message } from '../../../lib/protocol/wire/message.js'
 import type { Chance } from '../chance.js'
-import { MessageReader, messagesIn } from '../checks/message-reader.js'
+import { MessageReader, messagesIn } from './message-reader.js'
 import type { VirtualClock } from '../clock.js'
 import type { SimHost } from '../host.js'
 import { parserOf, pausable } from '../link.js'

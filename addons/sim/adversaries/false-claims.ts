@@ -4,7 +4,7 @@
  */
 import type { Message } from '../../../lib/protocol/wire/message.js'
 import { packRanges } from '../../../lib/protocol/wire/packed-ranges.js'
-import type { WireChange } from '../checks/message-reader.js'
+import type { WireChange } from './message-reader.js'
 import type { AdversaryLink } from './adversary-link.js'
 import type { Behaviour, AdversaryContext } from './context.js'
 

@@ -5,8 +5,8 @@
  * that no host ever sent counts as forged, and so does the expiry that it carries.
  */
 import type { Message } from '../../../lib/protocol/wire/message.js'
-import type { MessageReader } from '../checks/message-reader.js'
-import type { WireChange } from '../checks/message-reader.js'
+import type { MessageReader } from './message-reader.js'
+import type { WireChange } from './message-reader.js'
 import type { Place } from '../checks/check.js'
 
 /** Limits of the record for replays: changes, frames per connection, and connections. */

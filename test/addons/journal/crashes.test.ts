@@ -11,7 +11,7 @@ import { all, close, held, Place, write } from './places.js'
 import { withLimits } from '../../../lib/base/limits.js'
 import { Chance } from '../../../addons/sim/chance.js'
 import { VirtualClock } from '../../../addons/sim/clock.js'
-import { FaultyDisk } from '../../../addons/sim/disk.js'
+import { FaultyDisk } from '../../sim/disk.js'
 import { firstBoot, folder, batches, history, fits } from './journal-files.js'
 import { seed } from '../../support/seed.js'
 

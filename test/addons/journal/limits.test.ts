@@ -5,7 +5,7 @@ import { write } from '../../../addons/journal/conformance.js'
 import { FileJournal } from '../../../addons/journal/file/file.js'
 import { withLimits, type Limits } from '../../../lib/base/limits.js'
 import { Chance } from '../../../addons/sim/chance.js'
-import { FaultyDisk } from '../../../addons/sim/disk.js'
+import { FaultyDisk } from '../../sim/disk.js'
 import { Clock } from '../../support/clock.js'
 import { edge } from '../../support/limits.js'
 

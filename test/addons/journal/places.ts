@@ -6,7 +6,7 @@ import { all, close, write } from '../../../addons/journal/conformance.js'
 import { FileJournal } from '../../../addons/journal/file/file.js'
 import { withLimits, type Limits } from '../../../lib/base/limits.js'
 import { Chance } from '../../../addons/sim/chance.js'
-import { FaultyDisk } from '../../../addons/sim/disk.js'
+import { FaultyDisk } from '../../sim/disk.js'
 
 export { all, close, write }
 

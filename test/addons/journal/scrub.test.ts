@@ -8,7 +8,7 @@ import { limits } from '../../../lib/base/limits.js'
 import { expiringRegister } from '../../../addons/entries/kinds.js'
 import { FileJournal } from '../../../addons/journal/file/file.js'
 import { Chance } from '../../../addons/sim/chance.js'
-import { FaultyDisk } from '../../../addons/sim/disk.js'
+import { FaultyDisk } from '../../sim/disk.js'
 import { Clock } from '../../support/clock.js'
 import { codeOf, storeAt } from '../../support/stores.js'
 

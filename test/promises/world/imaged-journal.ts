@@ -5,7 +5,7 @@ import { createStore, type StoreOptions } from '../../../index.js'
 import type { Journal } from '../../../addons/entries/journal.js'
 import { ImageKeeper } from '../../../addons/journal/image/keeper.js'
 import { Chance } from '../../../addons/sim/chance.js'
-import { FaultyDisk } from '../../../addons/sim/disk.js'
+import { FaultyDisk } from '../../sim/disk.js'
 import { AskedSchedule, journalOn } from '../../addons/journal/image/machine.js'
 import type { WorldTime } from './time.js'
 

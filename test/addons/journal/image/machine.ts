@@ -9,7 +9,7 @@ import { FileJournal } from '../../../../addons/journal/file/file.js'
 import { ImageKeeper, type ImageKeeperOptions } from '../../../../addons/journal/image/keeper.js'
 import type { Schedule } from '../../../../addons/journal/image/schedule.js'
 import { Chance } from '../../../../addons/sim/chance.js'
-import { FaultyDisk } from '../../../../addons/sim/disk.js'
+import { FaultyDisk } from '../../../sim/disk.js'
 import { Clock } from '../../../support/clock.js'
 
 export const [imageName, partName] = ['journal.image', 'journal.image.part']

@@ -9,7 +9,7 @@ import { FileJournal } from '../../../../addons/journal/file/file.js'
 import type { Journal } from '../../../../lib/protocol/persistence/journal.js'
 import type { RoomJournals } from '../../../../addons/rooms/storage/journals.js'
 import type { Chance } from '../../../../addons/sim/chance.js'
-import { FaultyDisk } from '../../../../addons/sim/disk.js'
+import { FaultyDisk } from '../../../sim/disk.js'
 import type { Process } from './process.js'
 
 /** The name of the index among the journals. */

@@ -6,7 +6,7 @@
  */
 import test from 'tape'
 import { Network, pairsOf } from '../../../../addons/entries/sim.js'
-import { sessions } from '../../../../addons/sim/checks/all.js'
+import { sessions } from '../../../sim/checks/all.js'
 import { replicaOf } from '../../../../addons/sim/checks/check.js'
 import type { HostOptions } from '../../../../addons/sim/host.js'
 import { slow } from '../../../support/slow.js'

@@ -9,8 +9,8 @@
  * test.
  */
 import { replicaOf } from '../../../../addons/sim/checks/check.js'
-import { entriesIn } from '../../../../addons/sim/checks/peer-cost-bounds.js'
-import { sessions as fairSessions } from '../../../../addons/sim/checks/all.js'
+import { entriesIn } from '../../../sim/checks/peer-cost-bounds.js'
+import { sessions as fairSessions } from '../../../sim/checks/all.js'
 import { Network, pairsOf } from '../../../../addons/entries/sim.js'
 import type { SimHost } from '../../../../addons/entries/sim.js'
 import type { Source, SourceCallback } from '../../../../lib/base/pull.js'

@@ -11,7 +11,7 @@ import type { Change } from '../../../../lib/protocol/log/change.js'
 import { Network } from '../../../../addons/entries/sim.js'
 import type { SimHost } from '../../../../addons/entries/sim.js'
 import { replicaOf } from '../../../../addons/sim/checks/check.js'
-import { messagesIn } from '../../../../addons/sim/checks/message-reader.js'
+import { messagesIn } from '../../../../addons/sim/adversaries/message-reader.js'
 import { slow } from '../../../support/slow.js'
 
 /** What went over a link: all bytes, the messages of audits with their bytes, and changes. */

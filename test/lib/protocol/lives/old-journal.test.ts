@@ -6,7 +6,7 @@
  */
 import test, { type Test } from 'tape'
 import { createStore, link, type Store } from '../../../../index.js'
-import { agreement, echoes } from '../../../../addons/sim/checks/all.js'
+import { agreement, echoes } from '../../../sim/checks/all.js'
 import { replicaOf } from '../../../../addons/sim/checks/check.js'
 import { Network, type SimHost } from '../../../../addons/entries/sim.js'
 import { Chance } from '../../../../addons/sim/chance.js'

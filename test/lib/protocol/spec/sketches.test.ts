@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs'
 import test from 'tape'
 import type { Have } from '../../../../lib/protocol/wire/message.js'
-import { MessageReader } from '../../../../addons/sim/checks/message-reader.js'
+import { MessageReader } from '../../../../addons/sim/adversaries/message-reader.js'
 import { plant } from '../../../sim/plant.js'
 import { sketchesEverywhere } from '../../../sim/sketches-everywhere.js'
 import { slow } from '../../../support/slow.js'

@@ -10,10 +10,10 @@ import type { Bus } from '../../../lib/host/bus/bus.js'
 import type { Gap } from '../../../lib/protocol/events/topic-readers.js'
 import { startOf } from '../../../lib/protocol/log/author-age.js'
 import type { Json } from '../../../lib/base/json.js'
-import type { SimHost } from '../host.js'
-import type { Network } from '../network.js'
-import { shortened, replicaOf, groupsOf } from './check.js'
-import type { Check } from './check.js'
+import type { SimHost } from '../../../addons/sim/host.js'
+import type { Network } from '../../../addons/sim/network.js'
+import { shortened, replicaOf, groupsOf } from '../../../addons/sim/checks/check.js'
+import type { Check } from '../../../addons/sim/checks/check.js'
 
 export type EventBounds = {
   /**

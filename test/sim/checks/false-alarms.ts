@@ -5,10 +5,10 @@
  * may doubt a peer as `differs` or `unproven`.
  */
 import type { Store } from '../../../lib/host/store/store.js'
-import type { SimHost } from '../host.js'
-import type { Network } from '../network.js'
-import { shortened } from './check.js'
-import type { Check } from './check.js'
+import type { SimHost } from '../../../addons/sim/host.js'
+import type { Network } from '../../../addons/sim/network.js'
+import { shortened } from '../../../addons/sim/checks/check.js'
+import type { Check } from '../../../addons/sim/checks/check.js'
 
 /** Creates the check, which watches the network from now on. */
 export function alarms(network: Network): Check {

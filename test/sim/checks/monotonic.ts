@@ -9,10 +9,10 @@
  */
 import type { Json } from '../../../lib/base/json.js'
 import type { ChangeView } from '../../../lib/host/core/change-view.js'
-import type { SimHost } from '../host.js'
-import type { Network } from '../network.js'
-import { shortened, replicaOf, keyOf, none } from './check.js'
-import type { Check, Sparing } from './check.js'
+import type { SimHost } from '../../../addons/sim/host.js'
+import type { Network } from '../../../addons/sim/network.js'
+import { shortened, replicaOf, keyOf, none } from '../../../addons/sim/checks/check.js'
+import type { Check, Sparing } from '../../../addons/sim/checks/check.js'
 
 /** The last state of a cell. `id` identifies its name. */
 type Seen = { id: number | null; seq: number; shares: bigint[] }

@@ -7,7 +7,7 @@ import { latest, momentOf } from '../../../lib/protocol/log/expire-time.js'
 import type { Expire } from '../../../lib/protocol/log/expire-time.js'
 import { positionsOf } from '../../../lib/protocol/audit/hash-tree.js'
 import type { Ask, Audit } from '../../../lib/protocol/wire/message.js'
-import type { WireChange } from './message-reader.js'
+import type { WireChange } from '../../../addons/sim/adversaries/message-reader.js'
 
 /** If an audit reports this many differences without naming them, the host sends all changes. */
 const hugeMin = 32

@@ -13,11 +13,11 @@
 import { silentPings } from '../../../lib/base/limits.js'
 import type { Doubt } from '../../../lib/host/core/coherence.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import type { SimHost } from '../host.js'
-import type { SimLink } from '../link.js'
-import type { Network } from '../network.js'
-import { shortened, replicaOf } from './check.js'
-import type { Check } from './check.js'
+import type { SimHost } from '../../../addons/sim/host.js'
+import type { SimLink } from '../../../addons/sim/link.js'
+import type { Network } from '../../../addons/sim/network.js'
+import { shortened, replicaOf } from '../../../addons/sim/checks/check.js'
+import type { Check } from '../../../addons/sim/checks/check.js'
 import { isAwake } from './expiry.js'
 
 const lookMs = 100

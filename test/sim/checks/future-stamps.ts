@@ -5,10 +5,10 @@
  */
 import { stampsPerMs } from '../../../lib/protocol/kinds/hybrid-clock.js'
 import type { ChangeView } from '../../../lib/host/core/change-view.js'
-import type { SimHost } from '../host.js'
-import type { Network } from '../network.js'
-import { shortened, replicaOf, keyOf } from './check.js'
-import type { Check } from './check.js'
+import type { SimHost } from '../../../addons/sim/host.js'
+import type { Network } from '../../../addons/sim/network.js'
+import { shortened, replicaOf, keyOf } from '../../../addons/sim/checks/check.js'
+import type { Check } from '../../../addons/sim/checks/check.js'
 
 /** Creates the check, which watches the network from now on. */
 export function stamps(network: Network): Check {

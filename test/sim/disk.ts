@@ -6,9 +6,9 @@
  * file has its synced data and a part of the later writes. Whole blocks of that part may be
  * missing.
  */
-import type { Disk, DiskFile, DiskReader } from '../journal/file/disk.js'
-import { inMemory } from '../journal/file/records.js'
-import type { Chance } from './chance.js'
+import type { Disk, DiskFile, DiskReader } from '../../addons/journal/file/disk.js'
+import { inMemory } from '../../addons/journal/file/records.js'
+import type { Chance } from '../../addons/sim/chance.js'
 
 const blockBytes = 512
 

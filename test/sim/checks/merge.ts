@@ -8,11 +8,11 @@ import { canonical } from '../../../lib/protocol/kinds/content-hash.js'
 import { Conflicts } from '../../../lib/protocol/replica/conflict.js'
 import { createStore } from '../../../lib/host/store/store.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import { VirtualClock } from '../clock.js'
-import type { SimHost } from '../host.js'
-import type { Network } from '../network.js'
-import { cellsOf, GroupExpiries, shortened, replicaOf, groupsOf, none } from './check.js'
-import type { Cell, Check, Sparing } from './check.js'
+import { VirtualClock } from '../../../addons/sim/clock.js'
+import type { SimHost } from '../../../addons/sim/host.js'
+import type { Network } from '../../../addons/sim/network.js'
+import { cellsOf, GroupExpiries, shortened, replicaOf, groupsOf, none } from '../../../addons/sim/checks/check.js'
+import type { Cell, Check, Sparing } from '../../../addons/sim/checks/check.js'
 
 export function merge(network: Network, spares: Sparing = none): Check {
   return { faults: () => shortened(groupsOf(network).flatMap((group) => differences(group, spares))) }

@@ -11,10 +11,10 @@ import { latest, momentOf } from '../../../lib/protocol/log/expire-time.js'
 import type { Expire } from '../../../lib/protocol/log/expire-time.js'
 import { viewOf, type ChangeView } from '../../../lib/host/core/change-view.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import type { SimHost } from '../host.js'
-import type { Network } from '../network.js'
-import { shortened, replicaOf, none } from './check.js'
-import type { Check, Sparing } from './check.js'
+import type { SimHost } from '../../../addons/sim/host.js'
+import type { Network } from '../../../addons/sim/network.js'
+import { shortened, replicaOf, none } from '../../../addons/sim/checks/check.js'
+import type { Check, Sparing } from '../../../addons/sim/checks/check.js'
 
 /** The interval between inspections. */
 const lookMs = 500

@@ -7,10 +7,10 @@
 import { isGossipError, reportable } from '../../../lib/base/errors.js'
 import type { GossipErrorCode } from '../../../lib/base/errors.js'
 import type { Store } from '../../../lib/host/store/store.js'
-import type { SimHost } from '../host.js'
-import type { Network } from '../network.js'
-import { shortened } from './check.js'
-import type { Check } from './check.js'
+import type { SimHost } from '../../../addons/sim/host.js'
+import type { Network } from '../../../addons/sim/network.js'
+import { shortened } from '../../../addons/sim/checks/check.js'
+import type { Check } from '../../../addons/sim/checks/check.js'
 
 /** Errors that the network causes. The peer can also report them in its `bye`. */
 const networkCodes: readonly GossipErrorCode[] = ['ERR_RESET', 'ERR_CUT', 'ERR_TIMEOUT']

@@ -15,11 +15,11 @@ import { CellChecksums } from '../../../lib/protocol/audit/cell-checksums.js'
 import type { SeqSet } from '../../../lib/protocol/log/seq-set.js'
 import { Log } from '../../../lib/protocol/log/log.js'
 import { Name, Names } from '../../../lib/protocol/log/names.js'
-import type { SimHost } from '../host.js'
-import type { SimLink } from '../link.js'
-import type { Network } from '../network.js'
-import { shortened, replicaOf } from './check.js'
-import type { Check } from './check.js'
+import type { SimHost } from '../../../addons/sim/host.js'
+import type { SimLink } from '../../../addons/sim/link.js'
+import type { Network } from '../../../addons/sim/network.js'
+import { shortened, replicaOf } from '../../../addons/sim/checks/check.js'
+import type { Check } from '../../../addons/sim/checks/check.js'
 
 export type Bounds = {
   /** The `windowBytes` option of the links. */
