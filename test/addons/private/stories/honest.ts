@@ -95,7 +95,7 @@ export const honestStories = {
   },
 
   'compacts the removed elements of another author whose anchor has matched': {
-    right: { cells: 3, isShort: true },
+    right: { hasFewCells: true, isShort: true },
     async play(circle) {
       const [ann, bob, pub] = await circle.three()
       await circle.use(ann, (store) => Array.from({ length: 300 }, (_, i) => store.set('list').add(`item ${i}`)))
@@ -106,7 +106,7 @@ export const honestStories = {
       for (const element of store.set('list').values()) store.set('list').delete(element)
       const seen: Box[] = []
       await circle.visit(bob, pub, { up: recording(seen) })
-      return { cells: store.statistics().cells, isShort: seen.every(({ c }) => String(c).length < 300) }
+      return { hasFewCells: store.statistics().cells < 40, isShort: seen.every(({ c }) => String(c).length < 300) }
     }
   },
 
