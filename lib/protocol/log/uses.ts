@@ -10,7 +10,7 @@
  */
 import { countBefore } from '../../base/binary-search.js'
 import type { Change } from './change.js'
-import { momentOf } from './expire-time.js'
+import { momentOf, type Expire } from './expire-time.js'
 import type { Expiry } from './name-expiry.js'
 import type { Name } from './names.js'
 
@@ -70,6 +70,16 @@ export function startOf(name: Name): number | undefined {
   if (expiry?.uses == null) return expiry?.lastStart ?? 0
   const { uses, uses: { list } } = expiry
   return list.length === 0 ? 0 : list[uses.shownFrom(momentOf(expiry.expire))]?.from
+}
+
+/**
+ * The expiry that a cell with that start repeats: the name's, unless a later use has begun, as at a peer whose clock is
+ * ahead. The name's expiry would then join both uses.
+ */
+export function endOfUse({ expiry }: Name, start = 0): Expire {
+  const list = expiry?.uses?.list ?? []
+  const at = countBefore(list, ({ to }) => to <= start)
+  return at < list.length - 1 ? (list[at] as Use).to : expiry?.expire ?? null
 }
 
 /** The end of the last use that a name no longer shows; 0 if it shows all its cells. */
