@@ -8,18 +8,33 @@ import { cancelPart, readQuoted } from '../../kinds/counter-markers.js'
 import { CounterKind } from '../../kinds/counter.js'
 import { highestStamp, type RegisterKind } from '../../kinds/register.js'
 import { readAuthor } from '../../log/author.js'
+import { latest } from '../../log/expire-time.js'
 import { isMarkerKind, unmarked } from '../../log/marker-names.js'
 import { rowOf } from '../../log/row-names.js'
 import type { Incoming } from '../../replica/incoming.js'
+import { isListed } from '../../replica/name-visibility.js'
 import type { Replica } from '../../replica/replica.js'
 import type { Permit } from './access.js'
 
 export function needsDeleteRight(replica: Replica, change: Incoming, permit: Permit): boolean {
   const { kind } = change.kind
   if (kind === 'register' || kind === '-register') return deletesRow(replica, change)
-  if (!isMarkerKind(kind)) return false
+  if (!isMarkerKind(kind)) return endsLastingUse(replica, change)
   const marked = replica.kind(unmarked(kind))
   return !(marked instanceof CounterKind) || deletesCounts(replica, marked, change, permit)
+}
+
+/**
+ * Whether a change lets the cells that were written to last end with a use (log/uses.ts), although their name never
+ * expires. They are safe once a cell spans all time, for as long as that cell does.
+ */
+function endsLastingUse(replica: Replica, { kind, author, seq, text, part, expire, known, body }: Incoming): boolean {
+  const name = kind.startOf && replica.log.names.find(kind.kind, text)
+  if (name === undefined || latest(latest(expire, known), name.expiry?.expire ?? null) !== 0) return false
+  if (expire === 0 && kind.startOf?.(part, kind.decode(body, part)) === 0) return false
+  const held = name.find(author, part)
+  if (held?.expire === 0 && replica.lifetimes.startOf(held) === 0) return held.seq < seq
+  return expire !== null && (name.expiry === null || name.expiry.uses?.list.length === 0) && isListed(replica, name)
 }
 
 /** A deletion clears and marks a row and its edits. Once the row is gone, every editor sweeps its own edits. */
