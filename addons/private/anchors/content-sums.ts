@@ -96,11 +96,8 @@ export class ContentSums implements LogChecksums {
     if (change.arrival <= this.#counted) this.of(change.name.kind)?.subtract(change, false)
   }
 
-  restart(expiry: Expiry, start: number): void {
-    const cells = expiry.name.someCells(Infinity, ({ arrival }) => arrival <= this.#counted)
-    for (const cell of cells) this.subtract(cell)
-    expiry.lastStart = start
-    for (const cell of cells) this.of(cell.name.kind)?.put(cell)
+  addAgain(change: Change): void {
+    if (change.arrival <= this.#counted) this.of(change.name.kind)?.put(change)
   }
 
   empty(name: Name): void {

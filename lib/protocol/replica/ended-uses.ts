@@ -15,6 +15,9 @@ import type { Replica } from './replica.js'
 /** A name keeps at most so many uses before the one that it shows. */
 const endedUsesMax = 2
 
+/** The same for uses with unsent writes (unsent-writes.ts). Each new use visits all cells of its name. */
+const unsentUsesMax = 1_000
+
 /** When the oldest use of a name is over; `Infinity` unless the name shows a later one. */
 function overAtOf({ lifetimes }: Replica, { name, uses }: Expiry): number {
   const ended = uses === null || uses.list.length < 2 ? 0 : uses.shownFrom(endsAt(name))
@@ -64,8 +67,9 @@ export function dropOverUses(replica: Replica, expiry: Expiry): void {
 /** Whether the oldest use of a name may go at that time. One without a start would swallow a value that begins without one. */
 export function canDropUse(replica: Replica, expiry: Expiry, at: number): boolean {
   if (at < dropAtOf(replica, expiry)) return false
-  const { from, to } = expiry.uses?.list[0] as Use
-  return from === 0 || !replica.unsent.keeps(expiry.name, to)
+  const { list } = expiry.uses as Uses
+  const { from, to } = list[0] as Use
+  return from === 0 || list.length - 1 > unsentUsesMax || !replica.unsent.keeps(expiry.name, to)
 }
 
 /** Call after a change was stored. If it has taken the space of ended uses (`Quota.exceeded`), they go now. */

@@ -349,3 +349,83 @@ test('sends the newest expiring counters first to a peer that asks for that', (t
   t.deepEqual([names.length, names[0]], [500, `n${500 - 128}`])
   t.end()
 })
+
+const lateWrites: Record<string, (store: Store, expire: number) => unknown> = {
+  writes: (store, expire) => [store.counter('n').increment(10, { expire }), store.set('s').add('late', { expire })],
+  'writes without an expiry': (store) => [store.counter('n').increment(10), store.set('s').add('late')]
+}
+
+for (const [action, write] of Object.entries(lateWrites)) {
+  test(`starts a fixed window from empty when a host whose clock is behind ${action} after the next window has arrived`, (t) => {
+    const net = new Net()
+    const [ahead, behind] = [net.start('ahead', { now: () => net.clock.date() + 200 }), net.start('behind')]
+    net.dial(ahead, behind)
+    const end = behind.now() + minute
+    ahead.counter('n').increment(100, { expire: end })
+    ahead.set('s').add('old', { expire: end })
+    net.clock.run(minute - 150)
+    ahead.counter('n').increment(1, { expire: end + minute })
+    ahead.set('s').add('new', { expire: end + minute })
+    net.clock.run(100)
+    write(behind, end)
+    net.clock.run(second)
+    for (const store of [ahead, behind]) t.deepEqual([valuesOf(store), store.set('s').values()], [[1], ['new']])
+    t.end()
+  })
+}
+
+test('keeps the last thousand ended uses of a counter while its peer stays away', (t) => {
+  const net = new Net()
+  const edge = net.start('edge', { expect: ['hub'] })
+  const cells = Array.from({ length: 1_003 }, () => {
+    edge.counter('n').increment(1, { expire: edge.now() + second })
+    net.clock.run(second / 2)
+    const [count] = cellsOf(edge)
+    net.clock.run(second)
+    return count
+  })
+  t.deepEqual(cells.slice(-4), [1_000, 1_001, 1_001, 1_001])
+  t.end()
+})
+
+/** Each step is a part, and the expiry on the wire. All but the last may pass. */
+const wipes: Record<string, (now: number) => [part: string, expire: unknown][]> = {
+  'a use that ends': (now) => [[`@${now}.1`, [now + second, 0]]],
+  'a start, to put an ended use before it': (now) => [[`@${now}.1`, 0]],
+  'an ended use, after it has said never for no cell': (now) => [['', [null, 0]], [`@${now - 9}.2`, now - 5]],
+  'an end, by overwriting its own never': (now) => [['', 0], ['', now - 5]]
+}
+
+for (const [how, stepsAt] of Object.entries(wipes)) {
+  test(`refuses a visitor without the right to delete when it gives a lasting counter ${how}`, (t) => {
+    const net = new Net()
+    const hub = net.start('hub', { authorize: () => ({ write: true, expire: true, delete: false, relay: false }) })
+    const codes: string[] = []
+    hub.on('refused', ({ code }) => codes.push(code)).counter('n').increment(100)
+    const visitor = new FakePeer(hub.createStream({ id: 'ann', onEnd() {} })).hello('ann')
+    for (const [i, [part, expire]] of stepsAt(hub.now()).entries()) {
+      t.deepEqual(codes, [])
+      visitor.say({ s: [1, 'ann~1'], k: 'counter', q: [i + 1], n: ['n'], p: [part], c: [0], e: [expire] })
+      net.clock.run(2 * second)
+    }
+    t.deepEqual([valuesOf(hub), codes], [[100], ['right']])
+    t.end()
+  })
+}
+
+test('needs no audit when a late write joins two uses', (t) => {
+  const net = new Net()
+  const [hub, ann, bob] = ['hub', 'ann', 'bob'].map((host) => net.start(host, { audit: true })) as [Store, Store, Store]
+  const cut = net.dial(ann, hub)
+  net.count(hub, 100, 10 * minute)
+  cut()
+  net.count(ann, 10, 15 * minute)
+  net.dial(bob, hub)
+  bob.counter('n').increment(1, { expire: bob.now() + day })
+  net.clock.run(4 * minute)
+  net.dial(ann, hub)
+  net.clock.run(10 * minute)
+  const all = [hub, ann, bob]
+  t.deepEqual([valuesOf(...all), all.map((store) => store.statistics().audits)], [[111, 111, 111], [0, 0, 0]])
+  t.end()
+})
