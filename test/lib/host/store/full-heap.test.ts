@@ -64,6 +64,26 @@ test(
   }
 )
 
+test('starts again from its journal when it has filled the heap', slow, async (t) => {
+  const start = `
+    import { openJournal } from ${urlOf('addons/entries/journal.ts')}
+    const store = createStore({ host: 'a', journal: await openJournal(${JSON.stringify(scratchFolder())}, { image: false }) })`
+  const filling = `
+    let [count, code] = [0, null]
+    try {
+      for (; ; count += 1) {
+        store.register(String(count).padEnd(250, 'x')).write('a value of some length')
+        if (count % 1_000 === 0) await store.settled({ disk: true })
+      }
+    } catch (error) {
+      code = error.code
+    }
+    await store.close()
+    console.log(code, count)`
+  const filled = await run(t, start + filling)
+  t.equal(await run(t, `${start}; console.log('ERR_FULL', store.statistics().cells); await store.close()`), filled)
+})
+
 test('refuses no write of a store that does not grow when the app uses most of the heap', slow, async (t) => {
   const code = `
     const store = createStore({ host: 'a' })
