@@ -40,8 +40,15 @@ type Counted = Part & { position: number }
 type ExpiringSum = Counted & {
   /** The expiry that the sum includes. */
   expire: Expire
+  /** Whether it includes the hash of that expiry (`isExpiryCompared`). */
+  hasEnd: boolean
   /** The value of `pass` when `bodies` was computed. */
   pass: number
+}
+
+/** Whether hosts compare the expiry of a name. A counter's quotes may all be of earlier uses, which some hosts have dropped. */
+export function isExpiryCompared({ kind, expiry }: Name): boolean {
+  return !expiry?.lastStart || !kind.startsWith('-counter')
 }
 
 export class CellChecksums {
@@ -217,7 +224,8 @@ export class CellChecksums {
 
   private partOf(expiry: Expiry): ExpiringSum {
     // Object.assign is used because V8 takes microseconds to spread an object and add fields.
-    const part = (expiry.counted ??= Object.assign(emptyPart(), { position: 0, expire: null, pass: 0 })) as ExpiringSum
+    const part =
+      (expiry.counted ??= Object.assign(emptyPart(), { position: 0, expire: null, hasEnd: false, pass: 0 })) as ExpiringSum
     // Discard a sum of values from an earlier pass.
     if (part.pass !== this.pass) part.bodies = 0
     part.pass = this.pass
@@ -246,8 +254,9 @@ export class CellChecksums {
 
   /** Adds or subtracts the name's expiry, as it was last counted. */
   private countExpiry(expiry: Expiry, sign: 1 | -1): void {
-    const { expire } = this.partOf(expiry)
-    if (expire !== null) this.count(expiry.name, this.end(expiry.name, expire), sign)
+    const part = this.partOf(expiry)
+    if (sign === 1) part.hasEnd = isExpiryCompared(expiry.name)
+    if (part.expire !== null && part.hasEnd) this.count(expiry.name, this.end(expiry.name, part.expire), sign)
   }
 
   /**

@@ -17,7 +17,7 @@ import { addPart, emptyPart, hashFrom, seedOf, shortened } from '../log/hash-lan
 import type { Part, Sum } from '../log/hash-lanes.js'
 import type { Log } from '../log/log.js'
 import type { Name } from '../log/names.js'
-import type { CellChecksums } from './cell-checksums.js'
+import { isExpiryCompared, type CellChecksums } from './cell-checksums.js'
 
 /**
  * The checksum of all names that never expire, or expire at `from` or later. `from` is the start of
@@ -115,7 +115,7 @@ export class HashTree {
             subtrees.get(span + position.slice(0, depth))?.add(position, this.withValues(sumOf()), item)
         }
         const expire = name.expiry?.expire ?? null
-        if (expire !== null) add('', () => checksums.end(name, expire))
+        if (expire !== null && isExpiryCompared(name)) add('', () => checksums.end(name, expire))
         const isLarge = name.size > stepMax / 8
         for (const change of isLarge ? log.cellsOf(name) : name.cells()) {
           add(change.part, () => checksums.cell(change, this.bodies))

@@ -16,6 +16,7 @@ import { byBytes } from '../../base/utf8.js'
 import { canonical } from '../kinds/content-hash.js'
 import type { Name } from '../log/names.js'
 import type { Replica } from '../replica/replica.js'
+import { isExpiryCompared } from './cell-checksums.js'
 
 /** How often `prepare` begins, if the names change meanwhile. */
 const triesMax = 3
@@ -76,7 +77,7 @@ export class NameHash {
     const { replica, replica: { log } } = this
     const version = { end: log.end, outline: this.outline() }
     const names = this.names()
-    const lines = names.map(({ kind, expiry }) => JSON.stringify([kind, expiry?.expire ?? null]))
+    const lines = names.filter(isExpiryCompared).map(({ kind, expiry }) => JSON.stringify([kind, expiry?.expire ?? null]))
     for (const name of names) {
       const kind = replica.kind(name.kind)
       for (const cell of log.cellsOf(name)) {

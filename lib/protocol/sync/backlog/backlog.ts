@@ -16,6 +16,7 @@
 import { emptySet, LazyMap, LazySet } from '../../../base/lazy.js'
 import { sliceSteps } from '../../../base/slices.js'
 import { cancelOf } from '../../kinds/counter-markers.js'
+import { boxKind } from '../../kinds/json-body.js'
 import type { Author } from '../../log/author.js'
 import { isSame, type Change } from '../../log/change.js'
 import { twinKindOf } from '../../log/marker-names.js'
@@ -112,6 +113,8 @@ export class Backlog {
   /** Whether the last `fill` was spent on overtaking. */
   private hasOvertaken = false
   private readonly resends = new Resends(this.session, this.session.replica.log)
+  /** The arrivals of the changes that `putSetterFirst` has sent for the waiting resends. */
+  private readonly earlySetters = new LazySet<number>()
   /** The resends of values that the peer may have dropped, because it has missed an extension. */
   private readonly dropped = new Resends(this.session, this.session.replica.log)
 
@@ -555,11 +558,34 @@ export class Backlog {
   private serveResends(batch: Batch): boolean {
     while (!batch.full) {
       const change = this.resends.next()
-      if (change === undefined) return true
-      if (change !== null && this.canResend(change)) this.put(change, batch)
-      else if (!this.countSkip()) break
+      if (change === undefined) {
+        this.earlySetters.clear()
+        return true
+      }
+      if (change === null || !this.canResend(change)) {
+        if (!this.countSkip()) break
+      } else if (!this.putSetterFirst(change, batch)) this.put(change, batch)
     }
     return false
+  }
+
+  /**
+   * A group's member drops an old box that arrives before the one that has extended its name. If that one has
+   * not left yet, this ends the frame with a copy of it, and queues the old box again. Returns whether it did.
+   */
+  private putSetterFirst(change: Change, batch: Batch): boolean {
+    const { kind, expiry } = change.name
+    const setter = kind === boxKind && this.session.replica.lifetimes.isPast(kind, undefined, change.expire)
+      ? expiry?.lastSetBy
+      : null
+    if (setter == null || setter.arrival <= this.cursor || this.earlySetters.has(setter.arrival)) return false
+    if (!canLead(setter) || !this.lacks(setter)) return false
+    this.earlySetters.add(setter.arrival)
+    this.resends.addCell(change)
+    this.hasSkipped = true
+    batch.add(setter)
+    batch.end()
+    return true
   }
 
   /** Continues the full pass, and returns whether it is over. */
