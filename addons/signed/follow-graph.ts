@@ -9,12 +9,13 @@ import { GossipError, misuse, wrongOption } from '../../lib/base/errors.js'
 import { frozen } from '../../lib/base/json.js'
 import { inspect } from '../../lib/base/inspectable.js'
 import { isCount } from '../../lib/base/limits.js'
-import { call, checkOptions, whole, type Rule } from '../../lib/base/option-rules.js'
+import { call, checkOptions, flag, whole, type Rule } from '../../lib/base/option-rules.js'
 import { ignore } from '../../lib/base/pull.js'
 import { warn } from '../../lib/base/warn.js'
 import type { Core } from '../../lib/host/core/core.js'
 import type { Cryptography } from '../../lib/protocol/signed/cryptography.js'
 import { isIdentity, type Identity } from '../../lib/protocol/signed/identity.js'
+import { isPlainObject } from '../common/plain-data.js'
 import { GraphSigned } from './graph-signed.js'
 import type { GraphSigning } from './graph-signing.js'
 import type { Bounds, Distances } from './follow-reach.js'
@@ -139,9 +140,15 @@ export class FollowGraph {
     return this.open.unfollow(identityFrom(identity))
   }
 
-  /** Unfollows an identity, keeps it out of reach, and drops its cells. Returns whether that is new. Throws like `follow`. */
-  block(identity: string): boolean {
-    return this.open.block(identityFrom(identity))
+  /**
+   * Unfollows an identity, keeps it out of reach, and drops its cells. With `keep`, each device goes on
+   * showing the cells that it has, and accepts no more, not even deletions. That does not revoke the key.
+   * Returns whether the block is new. Throws like `follow`.
+   */
+  block(identity: string, options: { keep?: boolean | undefined } = {}): boolean {
+    // As a callback, `block` gets an index or an event here.
+    if (isPlainObject(options)) checkOptions(options, { keep: flag }, 'block')
+    return this.open.block(identityFrom(identity), options?.keep === true)
   }
 
   /** Ends a block, and returns whether there was one. Throws like `follow`. */

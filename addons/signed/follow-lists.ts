@@ -1,13 +1,15 @@
 /**
  * Reads the stored lists of a follow graph, and keeps those that a walk has read up to date.
  *
- * Stored data depends on these two names, so they must not change:
+ * Stored data depends on these names, so they must not change:
  *
  *     IDENTITY/friends    a set: the identities that IDENTITY follows
  *     IDENTITY/blocks     a set: those that it blocks
+ *     IDENTITY/$kept      a set: those that it blocks without dropping their cells. Only its own devices read it
  *
  * An identity's *list* is its friends without its blocks. Elements that are no identities mean nothing.
- * They are two sets because in one register, an unfollow on another device would undo a block.
+ * They are two sets because in one register, an unfollow on another device would undo a block. The third
+ * is no mark on the blocks, because a device that got the block before its mark would drop the cells.
  *
  * A friend's block cuts only the path through that friend, so another friend's follow still reaches
  * the blocked identity.
@@ -22,6 +24,7 @@ import { isIdentity, ownerOf, type Identity } from '../../lib/protocol/signed/id
 
 export const friendsName = (owner: Identity): string => `${owner}/friends`
 export const blocksName = (owner: Identity): string => `${owner}/blocks`
+export const keptName = (owner: Identity): string => `${owner}/$kept`
 
 /** One identity has entered or left a list. */
 export type Edit = { readonly owner: Identity; readonly friend: Identity; readonly isAdded: boolean }
@@ -40,9 +43,14 @@ export class FollowLists {
     return this.#has(blocksName(this.own), identity)
   }
 
-  /** The identities that the own one blocks. */
+  /** Whether the own identity blocks another one, and keeps its cells. A plain block wins. */
+  isKept(identity: Identity): boolean {
+    return this.#has(keptName(this.own), identity) && !this.isBlocked(identity)
+  }
+
+  /** The identities that the own one blocks in either way. */
   blocked(): Identity[] {
-    return this.#identitiesIn(blocksName(this.own)).sort()
+    return [blocksName, keptName].flatMap((nameOf) => this.#identitiesIn(nameOf(this.own))).sort()
   }
 
   /** Whether any device has added an identity to the own friends, without an expiry. */
@@ -69,6 +77,7 @@ export class FollowLists {
    */
   note(text: string, part: string): Edit | 'many' | null {
     const owner = ownerOf(text)
+    if (text === keptName(this.own)) return 'many'
     if (owner === null || !this.#read.has(owner) || (text !== friendsName(owner) && text !== blocksName(owner))) return null
     if (part !== clearPart && text !== blocksName(this.own)) return this.#edit(owner, part.slice(1))
     this.#read.delete(owner)

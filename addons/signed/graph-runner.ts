@@ -14,9 +14,9 @@ import { BasicStore } from '../../lib/host/store/basic-store.js'
 import type { Elements } from '../../lib/host/store/handles/set.js'
 import { clearPart } from '../../lib/protocol/kinds/set.js'
 import { unmarked } from '../../lib/protocol/log/marker-names.js'
-import type { Identity } from '../../lib/protocol/signed/identity.js'
+import { isIdentity, type Identity } from '../../lib/protocol/signed/identity.js'
 import type { GraphSigning } from './graph-signing.js'
-import { blocksName, friendsName } from './follow-lists.js'
+import { blocksName, friendsName, keptName } from './follow-lists.js'
 import type { Bounds, Cut, FollowReach } from './follow-reach.js'
 
 /** A limit keeps posts of somebody in reach from arriving. */
@@ -84,7 +84,9 @@ export class GraphRunner {
       close: () => listener.close()
     })
     // Most of the people whom a reader follows do not follow it back, and take none of its writes.
-    core.lostWrites.overlookChoices(({ name }) => [friendsName, blocksName].some((of) => name.text === of(signing.lists.own)))
+    core.lostWrites.overlookChoices(({ name }) =>
+      [friendsName, blocksName, keptName].some((of) => name.text === of(signing.lists.own))
+    )
     // The store's constructor has not returned yet.
     core.time.soon(() => this.#publish())
   }
@@ -99,7 +101,8 @@ export class GraphRunner {
   follow(identity: Identity): boolean {
     const { followsMax } = this.core.limits
     const friends = this.#ownSet(friendsName, identity)
-    if (this.signing.lists.isBlocked(identity)) throw misuse(`${identity} is blocked: unblock it first`)
+    if (this.signing.lists.isBlocked(identity) || this.signing.lists.isKept(identity))
+      throw misuse(`${identity} is blocked: unblock it first`)
     if (this.signing.lists.followsPermanently(identity)) return false
     if (!friends.has(identity) && friends.size + 1 >= followsMax) {
       const remedy = 'Unfollow somebody, or raise that limit at every host.'
@@ -119,16 +122,17 @@ export class GraphRunner {
    * Only the add can be refused for lack of space, so it comes first. Each device writes an add of its
    * own, so that the block wins against a concurrent unblock.
    */
-  block(identity: Identity): boolean {
+  block(identity: Identity, keep: boolean): boolean {
     const friends = this.#ownSet(friendsName, identity)
-    const isNew = this.#ownSet(blocksName, identity).add(identity)
+    const isNew = this.#ownSet(keep ? keptName : blocksName, identity).add(identity)
+    const wasDropped = keep && this.#ownSet(blocksName, identity).delete(identity)
     friends.delete(identity)
     this.signing.block(identity)
-    return this.#finishWrite(isNew)
+    return this.#finishWrite(isNew || wasDropped)
   }
 
   unblock(identity: Identity): boolean {
-    return this.#finishWrite(this.#ownSet(blocksName, identity).delete(identity))
+    return this.#finishWrite([blocksName, keptName].map((name) => this.#ownSet(name, identity).delete(identity)).includes(true))
   }
 
   strays(): Map<Identity, number> {
@@ -171,7 +175,11 @@ export class GraphRunner {
   /** Call after a name has changed at a part. `clearPart` means that any element may have changed. */
   #noteWrite({ kind, text }: { kind: string; text: string }, part: string): void {
     if (unmarked(kind) !== 'set') return
-    const edit = this.signing.lists.note(text, part)
+    const { lists } = this.signing
+    // The thief's deletions may follow another device's block in the same frame, so this cannot wait for a walk.
+    const element = text === keptName(lists.own) ? part.slice(1) : null
+    if (isIdentity(element) && element !== lists.own && lists.isKept(element)) this.signing.block(element)
+    const edit = lists.note(text, part)
     if (edit === null) return
     const { reach, version } = this.#found
     const isAbsorbed = edit !== 'many' && version === this.#version && reach.absorb(edit)
@@ -226,7 +234,7 @@ export class GraphRunner {
     const { distances } = this.#found.reach
     // Listeners run between the drops of two blocked identities.
     const far = this.signing.shares.identities().filter((identity) => (distances.get(identity) ?? -1) < 0)
-    return hiddenIdentitiesOf(this.core).replace(far)
+    return hiddenIdentitiesOf(this.core).replace(far.filter((identity) => !this.signing.lists.isKept(identity)))
   }
 
   #publish(): void {

@@ -20,11 +20,13 @@
  * 9. A stray may still delete. A session asks a peer that is a stray for its deletions
  *    (protocol/signed/deletion-sender.ts), and takes those of names in which the stray has cells. That
  *    is the exception to 3. It acknowledges none, so the stray's `settled` takes nothing for stored.
+ * 10. A block with `keep` makes a stray that stays shown, cannot delete, and is never pruned.
  *
  * The price is space: strays count toward the store's limits until `prune` (graph-runner.ts warns).
  * To drop what a peer holds would mean believing that peer, which may lie, or have no journal.
  */
 import { atOnce, type Work } from '../../lib/base/slices.js'
+import type { Kind } from '../../lib/protocol/kinds/kind.js'
 import type { Outcome } from '../../lib/protocol/replica/acceptance.js'
 import type { Incoming } from '../../lib/protocol/replica/incoming.js'
 import type { Replica } from '../../lib/protocol/replica/replica.js'
@@ -70,9 +72,13 @@ export class GraphSigning extends StraySigning {
     return this.wants(id) || !this.lists.isBlocked(identityIn(id))
   }
 
+  override deletionTestOf(identity: Identity, kind: Kind): ReturnType<StraySigning['deletionTestOf']> {
+    return this.lists.isKept(identity) ? () => false : super.deletionTestOf(identity, kind)
+  }
+
   override learn(change: Incoming): Outcome {
     const { id } = change.author
-    if (change.from === 0 && !this.wants(id)) this.#onStray(identityIn(id))
+    if (change.from === 0 && !this.wants(id) && !this.lists.isKept(identityIn(id))) this.#onStray(identityIn(id))
     return super.learn(change)
   }
 

@@ -143,7 +143,11 @@ export class Signed implements SignedPart {
    *
    * @throws GossipError `ERR_OPTION`, also for this host's identity; `ERR_FULL` beyond `followsMax`.
    */
-  block(identity: Identity): void {
+  block(identity: Identity): void
+  block(identity: Identity, options?: unknown): void {
+    // Ignoring the option would drop what the caller means to keep.
+    if ((options as { keep?: unknown } | undefined)?.keep)
+      throw misuse('only a follow graph can block with keep: pass followGraph() as the option follow')
     if (identity === this.identity) throw misuse('a host always follows its own identity')
     this.call(identity, false)
   }

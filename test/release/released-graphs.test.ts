@@ -60,6 +60,30 @@ forEachRelease('follow graphs', (project, version) => {
     t.deepEqual(faultsIn(seeds, (seed) => faults.get(seed) ?? []), [], toldOf(seeds))
   })
 
+  test(`lets a device of ${version} take a freeze for an unfollow, drop nothing, and pass the freeze on`, async (t) => {
+    const [old, clock, [owner, victim]] = [await load<Package>(project, ...entries), new Clock(), people as [Person, Person]]
+    const [laptop, phone, tablet] = [
+      await deviceOf(today, clock, owner, {}),
+      await deviceOf(old, clock, owner, {}),
+      await deviceOf(today, clock, owner, {})
+    ]
+    const stolen = await deviceOf(today, clock, victim, {})
+    const postsAt = ({ store }: typeof stolen): number => store.names(`${victim.id}/post/`).length
+    stolen.store.register(`${victim.id}/post/1`).write('honest')
+    laptop.graph.follow(victim.id)
+    const cut = link(stolen.store, phone.store)
+    for (const { store } of [laptop, tablet]) link(store, phone.store)
+    clock.run(1_000)
+    cut()
+    laptop.graph.block(victim.id, { keep: true })
+    clock.run(1_000)
+    t.deepEqual([phone, tablet].map((one) => [one.graph.value.get(victim.id), postsAt(one)]), [[undefined, 1], [-1, 1]])
+    stolen.store.delete({ kind: 'register', name: `${victim.id}/post/1` })
+    for (const { store } of [phone, tablet]) link(stolen.store, store)
+    clock.run(1_000)
+    t.deepEqual([laptop, phone, tablet].map(postsAt), [1, 0, 1])
+  })
+
   test(`opens the follows, blocks and strays that ${version} has stored, and ${version} opens them afterwards`, async (t) => {
     const [old, folder] = [await load<Package>(project, ...entries), scratchFolder()]
     await writeGraph(old, folder)
