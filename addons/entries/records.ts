@@ -2,7 +2,7 @@
  * Public API of `pull-gossip/records`.
  */
 export { asStored } from '../records/as-stored.js'
-export { records, signedRecords } from '../records/open.js'
+export { records, signedRecords, timeOf } from '../records/open.js'
 export { presence } from '../records/presence/open.js'
 export type { Presence } from '../records/presence/presence.js'
 export type { InsertOptions, Place, Records, RowChanges, UpdateOptions } from '../records/records.js'

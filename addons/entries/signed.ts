@@ -1,7 +1,7 @@
 /**
  * Public API of `pull-gossip/signed`: stores whose changes are signed, for Node and browsers.
  */
-export { createKeys, identityOf } from '../signed/keys.js'
+export { createKeys, identityOf, publicKeyOf } from '../signed/keys.js'
 export type { Keys, SsbKeys, WebKey } from '../signed/keys.js'
 export { signed } from '../signed/signed.js'
 export type { Signed, SignedOptions } from '../signed/signed.js'

@@ -3,10 +3,11 @@
  */
 import { misuse } from '../../lib/base/errors.js'
 import type { Json } from '../../lib/base/json.js'
-import { idDigits, parseName } from './format.js'
+import { check } from '../../lib/base/option-rules.js'
+import { idDigits, parseName, stampOf } from './format.js'
 import { checkArguments, checkPrefixFits } from './handle-cache.js'
 import { namingOf, type RowNaming } from './row-naming.js'
-import { isServerName, portOf, StampClock, type BasicStore, type Port } from './port.js'
+import { isServerName, portOf, StampClock, stampsPerMs, type BasicStore, type Port } from './port.js'
 import { ListenerScheduler } from './listener-scheduler.js'
 import { Records } from './records.js'
 import { RowIndex } from './row-index.js'
@@ -94,6 +95,17 @@ export function signedRecords<Fields extends object & { id?: never } = Record<st
   if (portOf(store).identity === null)
     throw misuse('signedRecords needs a signed store: create the store with the option signed, or call records')
   return records(store, prefix, schema) as Records<Fields & Authored, Input>
+}
+
+/**
+ * Returns when a row was inserted, in milliseconds since 1970. That is only its writer's claim. For a row
+ * with a `key`, it is the option `time`.
+ *
+ * @throws GossipError `ERR_OPTION` unless the argument is a row's ID.
+ */
+export function timeOf(id: string): number {
+  check('the argument of timeOf', ["a row's id", (value) => typeof value === 'string' && /^[\da-f]{30}(@|$)/.test(value)], id)
+  return Math.floor(stampOf(id) / stampsPerMs)
 }
 
 function checkPrefix(store: BasicStore, prefix: string, { sort, ownStart }: RowNaming): void {

@@ -70,8 +70,13 @@ export function identityOf(hostOrKey: string | Uint8Array): Identity {
   throw wrongOption('the argument of identityOf', 'the name of a signed host, or a public key', hostOrKey)
 }
 
-/** The 32 bytes of an identity's key. */
+/**
+ * Returns the 32 bytes of an identity's public key, which secret-handshake needs to dial that person.
+ *
+ * @throws GossipError `ERR_OPTION` if the argument is not an identity.
+ */
 export function publicKeyOf(identity: Identity): OwnBytes {
+  if (!isIdentity(identity)) throw wrongOption('the argument of publicKeyOf', 'an identity such as "@…=.ed25519"', identity)
   return fromBase64(identity.slice(1, -suffix.length))
 }
 

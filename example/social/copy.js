@@ -1,7 +1,7 @@
 /**
  * Saves a person's data as a file, and publishes it under a new identity after a device was lost.
  */
-import { records } from 'pull-gossip/records'
+import { records, timeOf } from 'pull-gossip/records'
 
 /** Returns a person's posts, name, follows and blocks as JSON, without a secret. */
 export function copyOf(store, graph, identity) {
@@ -21,8 +21,8 @@ export function publishCopy(store, graph, identity, copy) {
   const newIds = new Map()
   let time = 0
   for (const { id, $by, ...post } of posts) {
-    // An ID begins with its time, in 1,024ths of a millisecond. Posts of one millisecond keep their order.
-    time = Math.max(time + 1, Math.floor(parseInt(id.slice(0, 14), 16) / 1024))
+    // Posts of one millisecond keep their order.
+    time = Math.max(time + 1, timeOf(id))
     const parent = newIds.get(post.parent) ?? post.parent
     newIds.set(id, records(store, 'post/').insert({ ...post, parent }, { key: id, time }))
   }

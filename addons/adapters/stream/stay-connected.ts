@@ -23,10 +23,10 @@ type Wait = Parameters<NonNullable<StayConnectedOptions['onBackoff']>>[0]
 const quietTimeoutsMax = 3
 
 /**
- * The options of `stayConnected`. The first five are those of `createStream`. The default `id` is
+ * The options of `stayConnected`. The first six are those of `createStream`. The default `id` is
  * `host`, or else `the server`.
  */
-export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 'receive' | 'delayMs'> & Ending & {
+export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'expected' | 'send' | 'receive' | 'delayMs'> & Ending & {
   /** Pipes a new connection and its stream into each other, through your codec. Default: through `doubleline`. */
   pipe?: ((connection: PacingConnection, stream: Duplex<Frame, unknown>) => unknown) | undefined
   /**
@@ -44,7 +44,8 @@ export type StayConnectedOptions = Pick<StreamOptions, 'id' | 'host' | 'send' | 
  * Its signal is aborted if it takes longer than `dialMs`, if the store closes, and at most
  * 2 × `closeMs` after the connection has ended.
  *
- * The peer is expected from the start, so `ready()` and `settled()` wait across reconnects.
+ * The peer is expected from the start, so `ready()` and `settled()` wait across reconnects. For a peer that is
+ * usually away, pass `expected: false`.
  *
  * If two peers call `stayConnected` for each other, both connections stay open, and missed changes
  * may be sent twice.
@@ -60,7 +61,7 @@ export function stayConnected(
   if (core === null) throw misuse(`stayConnected takes a store, flood or bus, not ${shown(store)}. Rooms have connect()`)
   if (typeof dial !== 'function') throw misuse('stayConnected takes a function that dials, such as () => connect(port, host)')
   const rules: Rules<StayConnectedOptions> = {
-    ...without(streamRules, 'expected', 'onEnd'),
+    ...without(streamRules, 'onEnd'),
     pipe: call,
     onBackoff: call,
     signal: abortSignal

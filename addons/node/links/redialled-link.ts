@@ -4,6 +4,7 @@
  *
  * 1. The peer is expected from the start: under the link's `id` until a host has answered, and then
  *    under that host's name. So `ready` and `settled` wait across redials, and a lost write is reported.
+ *    With `expected: false`, the link neither expects nor forgets anybody.
  * 2. The host's `close` stops the dialling, after a last dial if the peer lacks local writes.
  */
 import { fewFeature } from '../../../lib/base/few-connections.js'
@@ -20,7 +21,7 @@ import { beginLink } from '../../../lib/host/core/streams.js'
 type SessionLink = DialledLink & { readonly session: Session }
 
 export type LinkOwner = Pick<RedialOwner<SessionLink>, 'dial' | 'pipe' | 'wait'> & {
-  readonly options?: Omit<StreamOptions, 'id' | 'expected' | 'onEnd'>
+  readonly options?: Omit<StreamOptions, 'id' | 'onEnd'>
   /** Whether `dial` may return a socket that is still connecting. Its silence then ends it only after `helloMs`. */
   readonly canBeOpening?: boolean
   onConnect?(host: string): void
@@ -33,6 +34,7 @@ export type LinkOwner = Pick<RedialOwner<SessionLink>, 'dial' | 'pipe' | 'wait'>
 export class RedialledLink {
   readonly redial: Redial<SessionLink>
   #whom: string
+  readonly #expects: boolean
   /** The latest session that `onConnect` was called for. */
   #greeted: Session | undefined
   /** When the hello of that session came, if it said `few`. */
@@ -42,6 +44,7 @@ export class RedialledLink {
 
   constructor(private readonly core: Core, private readonly id: string, private readonly owner: LinkOwner) {
     this.#whom = id
+    this.#expects = owner.options?.expected !== false
     this.redial = new Redial(id, {
       ...owner,
       time: core.time,
@@ -57,7 +60,7 @@ export class RedialledLink {
         if (event === 'connect') this.#onConnect()
       },
       ...useWatcher(core, () => this.redial.noteUse()),
-      keeps: (whom) => whom === this.#whom,
+      keeps: (whom) => whom === this.#whom && this.#expects,
       isReceiveOnly: owner.options?.send === false,
       close: () => this.#finish()
     }
@@ -72,7 +75,7 @@ export class RedialledLink {
   begin(): void {
     this.redial.begin()
     // This comes last, because it may emit `incoherent`, and a listener may then close the host.
-    this.core.expectPeer(this.id)
+    if (this.#expects) this.core.expectPeer(this.id)
   }
 
   /** Closes the link, stops dialling, and stops expecting the peer. Call it only once. */
@@ -80,7 +83,7 @@ export class RedialledLink {
     this.#detach()
     this.redial.stop()
     this.redial.link?.session.close()
-    if (!this.#isShared(this.#whom)) this.core.forgetPeer(this.#whom)
+    this.#forget(this.#whom)
   }
 
   #finish(): void {
@@ -134,9 +137,13 @@ export class RedialledLink {
     this.#greeted = session
     this.#fewAt = session.peer.greeting.features.has(fewFeature) ? this.core.time.now() : null
     this.#whom = host
-    this.core.expectPeer(host)
-    if (before !== host && !this.#isShared(before)) this.core.forgetPeer(before)
+    if (this.#expects) this.core.expectPeer(host)
+    if (before !== host) this.#forget(before)
     this.owner.onConnect?.(host)
+  }
+
+  #forget(whom: string): void {
+    if (this.#expects && !this.#isShared(whom)) this.core.forgetPeer(whom)
   }
 
   /** Whether another link, or the node, waits for this host or `id`. */

@@ -5,7 +5,7 @@ import test, { type Test } from 'tape'
 import { inspect } from 'node:util'
 import { createStore } from '../../../index.js'
 import type { Cryptography } from '../../../lib/protocol/signed/cryptography.js'
-import { createKeys, identityOf, signBytes, signed, verifyBytes, type Keys } from '../../../addons/entries/signed.js'
+import { createKeys, identityOf, publicKeyOf, signBytes, signed, verifyBytes, type Keys } from '../../../addons/entries/signed.js'
 import { readKeys, type ReadKeys } from '../../../addons/signed/keys.js'
 import { nodeCryptography } from '../../../addons/signed/node-crypto.js'
 import { webCryptography } from '../../../addons/signed/web-crypto.js'
@@ -168,4 +168,9 @@ test('names the polyfill when crypto or crypto.subtle is missing, as in React Na
     t.match(await createKeys().then(() => '', String), /ERR_OPTION.*polyfill of crypto\.subtle/)
   }
   await createStore({ host: 'phone' }).close()
+})
+
+test('returns the public key of an identity, and refuses other text', async (t) => {
+  t.deepEqual([...publicKeyOf(ann.id)], [...ann.keys.secretKey.subarray(32)])
+  t.equal(thrown(() => publicKeyOf(`${ann.id}/phone` as never)), 'ERR_OPTION')
 })
