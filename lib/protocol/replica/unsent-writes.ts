@@ -7,7 +7,7 @@
 import { LazySet } from '../../base/lazy.js'
 import type { Expiry } from '../log/name-expiry.js'
 import type { Name } from '../log/names.js'
-import { outlasts } from '../log/uses.js'
+import { oldestStartOf, outlasts } from '../log/uses.js'
 import { endsAt } from './lifetime.js'
 import type { Replica } from './replica.js'
 
@@ -62,10 +62,9 @@ export class UnsentWrites {
   /** Like `keeps`, if peers have also known the name. Its writes are then worth an error, if they are lost. */
   mayLiveOn(name: Name): boolean {
     const { clock, limits } = this.replica
-    const { uses, lastStart = 0 } = name.expiry ?? {}
     // A peer that is connected is heard only now and then.
     if (this.syncedAt === 0 || clock() - this.syncedAt <= limits.timeoutMs) return false
-    return (uses?.list[0]?.from ?? lastStart) <= this.syncedAt && this.keeps(name)
+    return oldestStartOf(name) <= this.syncedAt && this.keeps(name)
   }
 
   /**

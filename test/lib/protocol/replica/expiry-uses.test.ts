@@ -350,12 +350,22 @@ test('sends the newest expiring counters first to a peer that asks for that', (t
   t.end()
 })
 
-const lateWrites: Record<string, (store: Store, expire: number) => unknown> = {
-  writes: (store, expire) => [store.counter('n').increment(10, { expire }), store.set('s').add('late', { expire })],
-  'writes without an expiry': (store) => [store.counter('n').increment(10), store.set('s').add('late')]
+const writeLate = (store: Store, options = {}): void => {
+  store.counter('n').increment(10, options)
+  store.set('s').add('late', options)
 }
 
-for (const [action, write] of Object.entries(lateWrites)) {
+/** What a host does just before a window ends, and what the next window then shows. */
+const lateWrites: Record<string, [write: (store: Store, expire: number) => void, shown: unknown]> = {
+  writes: [(store, expire) => writeLate(store, { expire }), [1, ['new']]],
+  'writes without an expiry': [(store) => writeLate(store), [1, ['new']]],
+  'deletes and writes': [(store) => {
+    for (const [kind, name] of [['counter', 'n'], ['set', 's']] as const) store.delete({ kind, name })
+    writeLate(store)
+  }, [0, []]]
+}
+
+for (const [action, [write, shown]] of Object.entries(lateWrites)) {
   test(`starts a fixed window from empty when a host whose clock is behind ${action} after the next window has arrived`, (t) => {
     const net = new Net()
     const [ahead, behind] = [net.start('ahead', { now: () => net.clock.date() + 200 }), net.start('behind')]
@@ -369,7 +379,7 @@ for (const [action, write] of Object.entries(lateWrites)) {
     net.clock.run(100)
     write(behind, end)
     net.clock.run(second)
-    for (const store of [ahead, behind]) t.deepEqual([valuesOf(store), store.set('s').values()], [[1], ['new']])
+    for (const store of [ahead, behind]) t.deepEqual([store.counter('n').value, store.set('s').values()], shown)
     t.end()
   })
 }
@@ -427,5 +437,17 @@ test('needs no audit when a late write joins two uses', (t) => {
   net.clock.run(10 * minute)
   const all = [hub, ann, bob]
   t.deepEqual([valuesOf(...all), all.map((store) => store.statistics().audits)], [[111, 111, 111], [0, 0, 0]])
+  t.end()
+})
+
+test('brings no ended use back when it deletes a counter whose next use has not arrived yet', (t) => {
+  const net = new Net()
+  const hub = net.start('hub')
+  const now = hub.now()
+  const ended = { s: [1, 'ann~1'], k: 'counter', q: [1], n: ['n'], p: [`@${now - 2 * minute}.1`], c: [100] }
+  new FakePeer(hub.createStream({ onEnd() {} })).hello('ann').say({ ...ended, e: [[now - minute, now + minute]] })
+  net.clock.run(second)
+  hub.delete({ kind: 'counter', name: 'n' })
+  t.deepEqual([valuesOf(hub), cellsOf(hub)], [[0], [1]])
   t.end()
 })
