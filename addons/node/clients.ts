@@ -1,9 +1,9 @@
 /**
  * Lets a node serve clients: connects a `ClientServer` with the node's links and events.
  */
-import { FirstSync, skipMs, type PeerSurvey } from '../../lib/host/waits/first-sync.js'
+import { FirstSync, skipMs, type PeerSurvey } from '../client/server/first-sync.js'
 import { ClientServer } from '../client/server/server.js'
-import { forwardingChannel } from '../../lib/protocol/wire/client-messages.js'
+import { forwardingChannel } from '../client/messages.js'
 import type { Awaiting } from '../../lib/protocol/wire/message.js'
 import { isGossipError, shown } from '../../lib/base/errors.js'
 import type { Core } from '../../lib/host/core/core.js'

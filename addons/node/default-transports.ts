@@ -4,9 +4,9 @@
 import { misuse } from '../../lib/base/errors.js'
 import { tcp } from '../../lib/transport/tcp.js'
 import type { Transport } from '../../lib/transport/transport.js'
-import { unix } from '../../lib/transport/unix.js'
+import { unix } from '../transports/unix.js'
 import { readAddress } from '../../lib/transport/uri.js'
-import { ws } from '../../lib/transport/ws.js'
+import { ws } from '../transports/ws.js'
 import type { Platform } from './platform.js'
 
 function throwNoCertificates(): never {

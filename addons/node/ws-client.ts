@@ -7,7 +7,7 @@
 import type { Schema } from '../../lib/base/schema.js'
 import { realTime } from '../../lib/base/time.js'
 import { warnOnce } from '../../lib/base/warn.js'
-import { dialOptions, loadWs, remedyOf } from '../../lib/transport/ws-package.js'
+import { dialOptions, loadWs, remedyOf } from '../transports/ws-package.js'
 import { Client, type ClientOptions } from '../client/page/client.js'
 import type { ClientSocketClass, Scope } from '../client/page/globals.js'
 

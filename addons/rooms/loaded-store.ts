@@ -18,7 +18,7 @@ import { skewedRegisters } from '../../lib/host/store/repairs/skewed-registers.j
 import { ownWrites } from '../../lib/protocol/sync/own-writes.js'
 import { digestOf } from './loads/digest.js'
 import type { HostClock } from './loads/host-clock.js'
-import { SlicedLoader } from '../../lib/host/core/sliced-loader.js'
+import { SlicedLoader } from '../journal/sliced-loader.js'
 import { StartState } from './loads/start-state.js'
 import { RoomSession, type RoomSessionOptions } from './room-session.js'
 import { rekey } from '../../lib/protocol/sync/access/rekey.js'

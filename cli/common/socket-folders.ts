@@ -12,7 +12,7 @@ import { accessSync, constants, lstatSync, mkdirSync, readdirSync, type Stats } 
 import { homedir, tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { makeAll } from '../../addons/journal/file/folder.js'
-import { crypto } from '../../lib/transport/lazy-builtins.js'
+import { crypto } from '../../addons/transports/lazy-builtins.js'
 
 const suffix = '.sock'
 const uid = process.getuid?.() ?? -1

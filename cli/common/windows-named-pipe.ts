@@ -9,8 +9,8 @@
 import { readFileSync, statSync } from 'node:fs'
 import type { RequestOptions } from 'node:http'
 import net from 'node:net'
-import { crypto } from '../../lib/transport/lazy-builtins.js'
-import { isListening } from '../../lib/transport/unix.js'
+import { crypto } from '../../addons/transports/lazy-builtins.js'
+import { isListening } from '../../addons/transports/unix.js'
 
 /** How long each end waits for the other's password. */
 const passwordMs = 30_000

@@ -2,7 +2,7 @@
  * Runs the interactive demo: the hosts count endlessly, and a page cuts links and kills hosts.
  */
 import { basename, resolve } from 'node:path'
-import { http } from '../../lib/transport/lazy-builtins.js'
+import { http } from '../../addons/transports/lazy-builtins.js'
 import { viewMs } from '../common/limits.js'
 import { messageOf } from '../common/exit-codes.js'
 import { throughSocket } from '../common/windows-named-pipe.js'

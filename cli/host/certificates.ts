@@ -3,11 +3,11 @@
  */
 import { X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { adviceOn, hasCertificate, pemOf } from '../../lib/transport/pem.js'
+import { adviceOn, hasCertificate, pemOf } from '../../addons/transports/pem.js'
 import { maskedAddress } from '../../lib/base/redact-address.js'
-import { tls } from '../../lib/transport/tls.js'
+import { tls } from '../../addons/transports/tls.js'
 import type { SecuredTransport } from '../../lib/transport/transport.js'
-import { ws, type WebSocketOptions } from '../../lib/transport/ws.js'
+import { ws, type WebSocketOptions } from '../../addons/transports/ws.js'
 import { exits, Failure, unreadable } from '../common/exit-codes.js'
 
 export type CertificateFlags = { listen?: string[]; connect?: string[]; tlsCert?: string; tlsKey?: string; tlsCa?: string }

@@ -3,7 +3,7 @@
  */
 import { isGossipError } from '../../lib/base/errors.js'
 import type { GossipNode } from '../../addons/node/node.js'
-import { ws } from '../../lib/transport/ws.js'
+import { ws } from '../../addons/transports/ws.js'
 import { meetMs } from '../common/limits.js'
 import type { Endpoints } from './endpoint-flags.js'
 import { messageOf } from '../common/exit-codes.js'

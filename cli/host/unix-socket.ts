@@ -6,7 +6,7 @@
  */
 import { rmSync, type Stats } from 'node:fs'
 import { dirname } from 'node:path'
-import { closeOwnSocket, isListening } from '../../lib/transport/unix.js'
+import { closeOwnSocket, isListening } from '../../addons/transports/unix.js'
 import { Failure, messageOf } from '../common/exit-codes.js'
 import { makeFolder, statOf } from '../common/socket-folders.js'
 import type { HttpServer } from '../http/server.js'

@@ -5,7 +5,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
-import { isProxied } from '../../lib/transport/x-forwarded-for.js'
+import { isProxied } from '../../addons/transports/x-forwarded-for.js'
 import { Refusal } from './answer.js'
 
 /** `local` is for a host that has no guard at all. It only notices the mistake of publishing such a host by a proxy. */

@@ -2,7 +2,7 @@
  * Answers requests that Node cannot parse, or that time out. They never reach a route.
  */
 import type { Duplex } from 'node:stream'
-import { http } from '../../lib/transport/lazy-builtins.js'
+import { http } from '../../addons/transports/lazy-builtins.js'
 import { Refusal } from './refusal.js'
 
 /** Refusals, by Node's error code. */

@@ -6,7 +6,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { setImmediate as turn, setTimeout as wait } from 'node:timers/promises'
 import { GossipError } from '../../lib/base/errors.js'
-import { http } from '../../lib/transport/lazy-builtins.js'
+import { http } from '../../addons/transports/lazy-builtins.js'
 import { connectionsMax, idleMs, lastAnswersMs, requestMs } from '../common/limits.js'
 import { kindPaths } from '../common/kinds.js'
 import { shownJson } from '../common/text.js'

@@ -12,7 +12,7 @@ import { happened } from '../../cli/commands/watch.js'
 import { scratchFolder } from '../support/scratch.js'
 import { socketsOf } from '../../cli/common/socket-folders.js'
 import { programOf } from '../../cli/program.js'
-import { isListening } from '../../lib/transport/unix.js'
+import { isListening } from '../../addons/transports/unix.js'
 import { env, hosted, holds, listening, program, run, says } from '../support/built.js'
 import { Program } from '../support/program.js'
 

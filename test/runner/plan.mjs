@@ -14,7 +14,7 @@ export const root = fileURLToPath(new URL('../..', import.meta.url))
  */
 const heavyFolders = ['cli', 'system', 'release', 'docs']
 /** The other folders mostly compute, except these: they wait for sockets and files. */
-const systemPaths = /^test\/(lib\/transport|addons\/(adapters|journal|node(?!\/mesh)))\//
+const systemPaths = /^test\/(lib\/transport|addons\/(adapters|journal|transports|node(?!\/mesh)))\//
 /** Each process takes up to a gigabyte, and optimizes the library again. Beyond eight cores, more gain little. */
 export const cores = Math.min(availableParallelism(), 8)
 /** Processes that the quick tests share. One more than cores, because tests also wait. */

@@ -21,7 +21,7 @@ import { checkOptions, hasCalls, type Rule } from '../../../lib/base/option-rule
 import { ignore } from '../../../lib/base/pull.js'
 import { Backoff } from '../../dial/backoff.js'
 import type { Identity } from '../../../lib/protocol/signed/identity.js'
-import { pipeFrames } from '../../../lib/protocol/wire/pipe.js'
+import { pipeFrames } from '../../common/pipe.js'
 import type { RoomRule, RoomsStreamOptions } from '../../rooms/options.js'
 import type { Rooms } from '../../rooms/rooms.js'
 import type { RoomsStream } from '../../rooms/wire/rooms-stream.js'

@@ -3,7 +3,7 @@
  */
 import { GossipError, wrongOption } from '../../../lib/base/errors.js'
 import { exceeds } from '../../../lib/base/json.js'
-import { topicBytesMax } from '../../../lib/protocol/wire/client-messages.js'
+import { topicBytesMax } from '../messages.js'
 
 /** `\p{Cs}` matches half of a surrogate pair, which is not UTF-8. */
 export function checkName(what: string, name: unknown, min = 1, max = topicBytesMax): void {

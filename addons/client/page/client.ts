@@ -29,14 +29,7 @@ import type { Backoff, ServerLink } from './server-link.js'
 import type { Write } from './pending-writes.js'
 import { isPath, urlOf, type Connect } from './address.js'
 import { checkName } from './argument-checks.js'
-import {
-  cursorBytesMax,
-  lastMax,
-  topicBytesMax,
-  type Kind,
-  type Row,
-  type Topic
-} from '../../../lib/protocol/wire/client-messages.js'
+import { cursorBytesMax, lastMax, topicBytesMax, type Kind, type Row, type Topic } from '../messages.js'
 import { List, LiveQuery } from './list-handles.js'
 import { Replicator } from './replicator.js'
 import type { ClientSocketClass, Scope, SocketSource } from './globals.js'

@@ -5,7 +5,7 @@
  */
 import { compareIn, cursorOf, type Page, type Position, type Selection } from '../../../lib/base/query.js'
 import type { Time } from '../../../lib/base/time.js'
-import { listOrder, type Kind, type Row, type Topic } from '../../../lib/protocol/wire/client-messages.js'
+import { listOrder, type Kind, type Row, type Topic } from '../messages.js'
 import type { WaitOptions } from './client.js'
 import { Value, type Reading, type ValueContext } from './value-handles.js'
 

@@ -9,7 +9,7 @@
  */
 import { GossipError, isStorageLost } from '../../../lib/base/errors.js'
 import type { Time } from '../../../lib/base/time.js'
-import type { Answer } from '../../../lib/protocol/wire/client-messages.js'
+import type { Answer } from '../messages.js'
 import type { WriteOutbox } from './outbox.js'
 import type { Pending } from './pending-writes.js'
 import { KeptWrites } from './kept-writes.js'

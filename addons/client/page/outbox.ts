@@ -15,15 +15,7 @@
  * The user may change at `reconnect`. The writes after that call belong to the user whom its dial finds.
  * If it finds none, they belong to the previous user, but only if that is also the next one.
  */
-import {
-  windowMax,
-  type Answer,
-  type Did,
-  type Do,
-  type Expiry,
-  type Hello,
-  type WireWrite
-} from '../../../lib/protocol/wire/client-messages.js'
+import { windowMax, type Answer, type Did, type Do, type Expiry, type Hello, type WireWrite } from '../messages.js'
 import { byAge, isIncrement, PendingWriteIndex, type Pending, type Write } from './pending-writes.js'
 import { isRemoval, RemovalGate } from './removal-gate.js'
 import { canReplace, remembered, withReplaced } from './replaced-writes.js'

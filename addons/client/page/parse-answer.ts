@@ -4,7 +4,7 @@
  */
 import { isNestedBeyond } from '../../../lib/base/json.js'
 import { parseJson } from '../../../lib/base/parse-json.js'
-import type { Answer, Hello } from '../../../lib/protocol/wire/client-messages.js'
+import type { Answer, Hello } from '../messages.js'
 
 /** Far more than a server's `depthMax`, and far less than `JSON.stringify` can take. */
 const levelsMax = 1_000

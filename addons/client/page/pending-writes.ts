@@ -3,7 +3,7 @@
  * of the server's values.
  */
 import type { Json } from '../../../lib/base/json.js'
-import type { Expiry, Kind, Row } from '../../../lib/protocol/wire/client-messages.js'
+import type { Expiry, Kind, Row } from '../messages.js'
 import type { Wait } from './wait-timer.js'
 
 /**

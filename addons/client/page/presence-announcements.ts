@@ -3,7 +3,7 @@
  * whose name is the caller's prefix plus a suffix that is new for each connection.
  */
 import type { Json } from '../../../lib/base/json.js'
-import { presencesMax, type Request } from '../../../lib/protocol/wire/client-messages.js'
+import { presencesMax, type Request } from '../messages.js'
 import { fullError } from './argument-checks.js'
 
 /** Each call of `here` has its own object, even if `who` is the same. */

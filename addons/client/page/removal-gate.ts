@@ -12,7 +12,7 @@
  * After a minute of waiting (wait-timer.ts), the client emits `unsure`, and sends the removal
  * anyway.
  */
-import { hasFeature, type Answer, type Hello } from '../../../lib/protocol/wire/client-messages.js'
+import { hasFeature, type Answer, type Hello } from '../messages.js'
 import type { Pending, Write } from './pending-writes.js'
 import { isOver, WaitTimer, type Wait } from './wait-timer.js'
 

@@ -2,7 +2,7 @@
  * Keeps the elements that a client shows for a set: the server's, with the unanswered writes on top.
  * A new write is applied by itself, and the array of all elements is built only when it is needed.
  */
-import type { Row } from '../../../lib/protocol/wire/client-messages.js'
+import type { Row } from '../messages.js'
 import type { Pending, Write } from './pending-writes.js'
 
 export class ShownSet {

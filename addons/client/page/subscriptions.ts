@@ -4,15 +4,7 @@
  */
 import { GossipError, type GossipErrorCode } from '../../../lib/base/errors.js'
 import { parseJson } from '../../../lib/base/parse-json.js'
-import {
-  listsMax,
-  rankedMax,
-  topicsMax,
-  type Answer,
-  type Request,
-  type Row,
-  type Topic
-} from '../../../lib/protocol/wire/client-messages.js'
+import { listsMax, rankedMax, topicsMax, type Answer, type Request, type Row, type Topic } from '../messages.js'
 import { fullError } from './argument-checks.js'
 import type { Write } from './pending-writes.js'
 import type { Value } from './value-handles.js'

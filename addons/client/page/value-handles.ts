@@ -14,7 +14,7 @@ import { primitiveOf, readingOf } from '../../../lib/base/reading.js'
 import { checkName } from './argument-checks.js'
 import type { PendingWriteIndex, Write } from './pending-writes.js'
 import { ShownSet } from './shown-set.js'
-import { elementBytesMax, type Expiry, type Row, type Topic } from '../../../lib/protocol/wire/client-messages.js'
+import { elementBytesMax, type Expiry, type Row, type Topic } from '../messages.js'
 
 /** The result of a read. */
 export type Reading<T> = {

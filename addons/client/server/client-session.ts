@@ -14,7 +14,7 @@ import {
   type Kind,
   type Request,
   type Topic
-} from '../../../lib/protocol/wire/client-messages.js'
+} from '../messages.js'
 import type { Link } from '../../dial/link.js'
 import { isGossipError } from '../../../lib/base/errors.js'
 import { overFixedLimit } from '../../../lib/base/connection-failures.js'

@@ -1,7 +1,7 @@
 /**
  * Checks the writes of a client against its rights, and makes them as writes of this host.
  */
-import type { Expiry, WireWrite } from '../../../lib/protocol/wire/client-messages.js'
+import type { Expiry, WireWrite } from '../messages.js'
 import { misuse } from '../../../lib/base/errors.js'
 import type { Content, FurtherRight, Permit, Place } from '../../../lib/protocol/sync/access/access.js'
 import type { Json } from '../../../lib/base/json.js'

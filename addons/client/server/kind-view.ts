@@ -10,7 +10,7 @@ import type { NameIndex } from '../../../lib/host/store/query/name-index.js'
 import type { Store } from '../../../lib/host/store/store.js'
 import { copyOf } from '../../../lib/protocol/log/name-scan.js'
 import { isListed } from '../../../lib/protocol/replica/name-visibility.js'
-import type { Kind } from '../../../lib/protocol/wire/client-messages.js'
+import type { Kind } from '../messages.js'
 import { registersOf, stampOf } from './client-writes.js'
 
 /** A changed name. `added` is 1 if it had no value before, and -1 if it has none now. */

@@ -7,7 +7,7 @@
  */
 import { byName, type Selection } from '../../../lib/base/query.js'
 import type { Named } from '../../../lib/host/store/names.js'
-import { lastMax } from '../../../lib/protocol/wire/client-messages.js'
+import { lastMax } from '../messages.js'
 import type { KindView, Subscriber, Update } from './kind-view.js'
 import type { Feed, RowReader, Taken } from './subscription.js'
 

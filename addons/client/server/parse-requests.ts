@@ -14,7 +14,7 @@ import {
   type Request,
   type Topic,
   type WireWrite
-} from '../../../lib/protocol/wire/client-messages.js'
+} from '../messages.js'
 import { isCount } from '../../../lib/base/limits.js'
 import { positionOf, type Selection } from '../../../lib/base/query.js'
 import { isText } from '../../../lib/base/utf8.js'

@@ -4,7 +4,7 @@
  * Each register expires after `timeoutMs` unless it is renewed. So the clients of a server that has
  * crashed disappear, too.
  */
-import { presencesMax } from '../../../lib/protocol/wire/client-messages.js'
+import { presencesMax } from '../messages.js'
 import { isGossipError } from '../../../lib/base/errors.js'
 import type { Json } from '../../../lib/base/json.js'
 import type { Store } from '../../../lib/host/store/store.js'

@@ -10,7 +10,7 @@
  * may have lost entries: with each new life of the host, or if a journal lacks the table.
  */
 import { parseJson } from '../../../lib/base/parse-json.js'
-import type { Did, Do, WireWrite } from '../../../lib/protocol/wire/client-messages.js'
+import type { Did, Do, WireWrite } from '../messages.js'
 import { hexOf } from '../../../lib/host/core/random-ids.js'
 import { isGossipError } from '../../../lib/base/errors.js'
 import { visitKey } from '../../../lib/protocol/persistence/entries.js'

@@ -7,7 +7,7 @@
  * A signed host neither forwards writes nor takes them. Packets have no signature, and a relay that
  * reaches two devices of one identity can forward their proofs. It could then have anything signed.
  */
-import type { Did, Do, WireWrite } from '../../../lib/protocol/wire/client-messages.js'
+import type { Did, Do, WireWrite } from '../messages.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'
 import { isGossipError } from '../../../lib/base/errors.js'
 import { isObject, type Json } from '../../../lib/base/json.js'

@@ -19,7 +19,7 @@ import { keyRange, storageError, type Store } from '../level/indexed-db-promises
 import { checkUnused, SerialQueue } from '../serial-queue.js'
 import type { Done, Each, Entry, Journal, Source } from '../../../lib/protocol/persistence/journal.js'
 import { OtherOwnerError } from '../../../lib/protocol/persistence/other-owner.js'
-import { entriesInSteps } from '../../../lib/protocol/persistence/read-in-steps.js'
+import { entriesInSteps } from '../read-in-steps.js'
 import { clearData, FencedDatabase, firstDataKey, looseKey, type DatabaseHooks } from './fenced-database.js'
 import { EntryPacks, type Pack, type PackChanges } from './entry-packs.js'
 import { partingEntries, PartingWrites, removeParting, type Parting } from './parting-writes.js'

@@ -13,7 +13,7 @@ import type { BasicStore } from '../../../lib/host/store/basic-store.js'
 import { nameRules, type NameOptions, type StoreOptions } from '../../../lib/host/store/options.js'
 import { newHost, type PageJournal } from '../../journal/level/indexed-db.js'
 import type { Journal } from '../../../lib/protocol/persistence/journal.js'
-import { dialSocket, pageAddress } from '../../../lib/transport/browser-websocket.js'
+import { dialSocket, pageAddress } from '../../transports/browser-websocket.js'
 import { SmallNode } from './small-node.js'
 
 /** The option `journal`. Only a journal from the browser's `openJournal` has `host` and `parts`. */

@@ -12,8 +12,8 @@
  */
 import type { BasicStore } from '../../../lib/host/store/basic-store.js'
 import type { Connection } from '../../../lib/transport/connection.js'
-import { duplexOf, type WebSocketLike } from '../../../lib/transport/websocket.js'
-import { pipeFrames } from '../../../lib/protocol/wire/pipe.js'
+import { duplexOf, type WebSocketLike } from '../../transports/websocket.js'
+import { pipeFrames } from '../../common/pipe.js'
 
 /** The methods of a `MessagePort` that the link uses. */
 export interface Port {

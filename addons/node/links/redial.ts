@@ -12,7 +12,7 @@ import type { Duplex } from '../../../lib/base/pull.js'
 import type { Time } from '../../../lib/base/time.js'
 import { warn } from '../../../lib/base/warn.js'
 import type { Connection } from '../../../lib/transport/connection.js'
-import { pipeFrames, type FrameStream } from '../../../lib/protocol/wire/pipe.js'
+import { pipeFrames, type FrameStream } from '../../common/pipe.js'
 
 /** A sync is stalled after this many links in a row have ended without progress. */
 const fruitlessMax = 2

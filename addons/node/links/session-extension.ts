@@ -5,7 +5,7 @@
  * Packets have no acknowledgement of their own. When the peer answers ("echoes") a ping, that
  * confirms all packets that were sent before the ping.
  */
-import { forwardingChannel } from '../../../lib/protocol/wire/client-messages.js'
+import { forwardingChannel } from '../../client/messages.js'
 import type { Link, LinkMessage } from '../../dial/link.js'
 import type { PacketOutbox, PendingPacket } from '../packets/outbox.js'
 import { noPacketRight } from '../../../lib/base/connection-failures.js'

@@ -3,7 +3,7 @@
  */
 import { limits } from '../../../lib/base/limits.js'
 import { latest, type Expire } from '../../../lib/protocol/log/expire-time.js'
-import { readRaw, type RawCell } from '../../../lib/protocol/persistence/raw-entries.js'
+import { readRaw, type RawCell } from '../raw-entries.js'
 import { ownerOf as identityOf, type Identity } from '../../../lib/protocol/signed/identity.js'
 import { expiresByName } from '../../../lib/protocol/signed/content-rules.js'
 import { withoutCalls } from '../rows/owner.js'

@@ -2,7 +2,7 @@
  * Names the host and mode under which rows are written, and compares the modes of two servers.
  */
 import { lifeOf, readLife } from '../../../lib/protocol/persistence/entries.js'
-import { hostIn } from '../../../lib/protocol/persistence/raw-entries.js'
+import { hostIn } from '../raw-entries.js'
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
 import { ownerOf as identityOf } from '../../../lib/protocol/signed/identity.js'
 import { callsMark, graphMark } from '../../../lib/protocol/signed/seal-journal.js'

@@ -4,8 +4,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { GossipError } from '../../../lib/base/errors.js'
 import { withHome } from '../../journal/expand-home.js'
-import { crypto } from '../../../lib/transport/lazy-builtins.js'
-import { adviceOn, pemOf } from '../../../lib/transport/pem.js'
+import { crypto } from '../../transports/lazy-builtins.js'
+import { adviceOn, pemOf } from '../../transports/pem.js'
 import type { Query, TlsMode } from './tls-mode.js'
 
 export type TlsOptions = import('node:tls').ConnectionOptions

@@ -4,10 +4,10 @@
  */
 import { reportable, shown, wrongOption, type GossipError } from '../../../lib/base/errors.js'
 import { checkOptions, flag, hasCalls, text } from '../../../lib/base/option-rules.js'
-import { subprotocol } from '../../../lib/protocol/wire/client-messages.js'
+import { subprotocol } from '../../client/messages.js'
 import { copyOfCarrier, type Connection } from '../../../lib/transport/connection.js'
-import { turnAway } from '../../../lib/transport/refuse-connection.js'
-import { duplexOf, type WebSocketLike } from '../../../lib/transport/websocket.js'
+import { turnAway } from '../../transports/refuse-connection.js'
+import { duplexOf, type WebSocketLike } from '../../transports/websocket.js'
 import { isRoomName } from '../options.js'
 import type { Room } from '../room.js'
 import type { Rooms } from '../rooms.js'

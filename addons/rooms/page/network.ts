@@ -4,7 +4,7 @@
 import { misuse } from '../../../lib/base/errors.js'
 import { realTime } from '../../../lib/base/time.js'
 import { watchWakes } from '../../../lib/base/wake-from-sleep.js'
-import { dialSocket, pageAddress } from '../../../lib/transport/browser-websocket.js'
+import { dialSocket, pageAddress } from '../../transports/browser-websocket.js'
 import type { Network } from '../network-interface.js'
 
 export const pageNetwork: Network = {

@@ -4,7 +4,7 @@
 import type { Work } from '../../../lib/base/slices.js'
 import { syncJournal } from '../../../lib/protocol/persistence/call-journal.js'
 import type { Damage, Done, Each, Entry, Journal, Source } from '../../../lib/protocol/persistence/journal.js'
-import { readInSteps } from '../../../lib/protocol/persistence/read-in-steps.js'
+import { readInSteps } from '../../journal/read-in-steps.js'
 
 export class GatedJournal implements Journal {
   #last: Promise<void> = Promise.resolve()

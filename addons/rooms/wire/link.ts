@@ -18,7 +18,7 @@ import {
 import { hasFewConnections } from '../../../lib/base/few-connections.js'
 import { isObject } from '../../../lib/base/json.js'
 import { must, mustBeDecoded } from '../../../lib/protocol/wire/checks.js'
-import { digestOfUser } from '../../../lib/protocol/wire/user-digest.js'
+import { digestOfUser } from '../../client/user-digest.js'
 import type { RoomsStreamOptions } from '../options.js'
 import type { RoomJournals } from '../storage/journals.js'
 import { Channel, type Carrier } from './channel.js'

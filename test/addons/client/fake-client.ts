@@ -1,7 +1,7 @@
 /**
  * Plays a client message by message.
  */
-import type { Hello } from '../../../lib/protocol/wire/client-messages.js'
+import type { Hello } from '../../../addons/client/messages.js'
 import type { End } from './wire.js'
 import type { Server, World } from './world.js'
 

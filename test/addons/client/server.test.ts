@@ -2,7 +2,7 @@
  * Tests what a server allows its clients, and how it treats slow and broken ones, in virtual time.
  */
 import test from 'tape'
-import { forwardingChannel } from '../../../lib/protocol/wire/client-messages.js'
+import { forwardingChannel } from '../../../addons/client/messages.js'
 import type { Authorize } from '../../../lib/host/core/authorize.js'
 import { told } from '../../support/nodes.js'
 import { slow } from '../../support/slow.js'

@@ -367,7 +367,7 @@ test('loads no more than the manual says, and nothing of the store', async (t) =
   t.ok(Math.round(bytes / 1_000) <= Number(/^\| `createClient` \| (\d+)/m.exec(manual)?.[1]), `${bytes} bytes`)
   t.deepEqual(
     Object.keys(metafile.inputs).filter((path) =>
-      !/^(lib\/base|addons\/(client|common))\/|^addons\/dial\/(dial-pause|extra-dials)\.ts$|\/(entries\/client|client-messages)\.ts$/
+      !/^(lib\/base|addons\/(client|common))\/|^addons\/dial\/(dial-pause|extra-dials)\.ts$|\/entries\/client\.ts$/
         .test(path)
     ),
     []

@@ -6,7 +6,7 @@ import type { Abort, SourceCallback } from '../../../lib/base/pull.js'
 import { pump } from '../../../lib/base/pump.js'
 import type { Time } from '../../../lib/base/time.js'
 import type { Connection } from '../../../lib/transport/connection.js'
-import { duplexOf } from '../../../lib/transport/websocket.js'
+import { duplexOf } from '../../../addons/transports/websocket.js'
 
 /** One end of a wire. It receives null when the other end has closed. */
 export class End {

@@ -12,7 +12,7 @@ import { bounds } from '../../../lib/host/core/parts.js'
 import { limits, silentPings } from '../../../lib/base/limits.js'
 import type { Dial } from '../../../addons/node/links/redial.js'
 import { SmallNode } from '../../../addons/node/browser/small-node.js'
-import { createSmallStore } from '../../../lib/host/store/create-small.js'
+import { createSmallStore } from '../../../addons/node/browser/create-small.js'
 import { closeAtEnd, next, nodeOf, until } from '../../support/nodes.js'
 import { slow } from '../../support/slow.js'
 

@@ -7,7 +7,7 @@ import { WebSocket } from 'ws'
 import { createStore, link, type Rights } from '../../../index.js'
 import { memory, ws, type GossipNode, type NodeOptions, type Transport } from '../../../addons/entries/node.js'
 import { unreached } from '../../../lib/transport/connection.js'
-import { opened } from '../../../lib/transport/websocket.js'
+import { opened } from '../../../addons/transports/websocket.js'
 import { listening, loopback, memberOf, next, nodeOf, told, until } from '../../support/nodes.js'
 import { codeOf } from '../../support/stores.js'
 

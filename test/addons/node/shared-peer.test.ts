@@ -5,7 +5,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import test from 'tape'
 import { createNode, memory } from '../../../addons/entries/node.js'
 import { replicate, stayConnected, type StayConnectedOptions } from '../../../addons/entries/stream.js'
-import { joined } from '../../../lib/transport/memory-pipe.js'
+import { joined } from '../../../addons/transports/memory-pipe.js'
 import { Clock } from '../../support/clock.js'
 
 type Step = 'stop' | 'disconnect' | 'unkeep' | 'forget' | 'freeze' | 'leave'

@@ -7,7 +7,7 @@ import { WebSocket } from 'ws'
 import { replicate } from '../../../addons/entries/stream.js'
 import { createClient } from '../../../addons/entries/client.js'
 import { createSecret, openGroup, pubOptions } from '../../../addons/entries/private.js'
-import { subprotocol } from '../../../lib/protocol/wire/client-messages.js'
+import { subprotocol } from '../../../addons/client/messages.js'
 import { until } from '../../support/nodes.js'
 import { Site } from './tenants.js'
 

@@ -3,7 +3,7 @@
  */
 import test from 'tape'
 import type { Connection } from '../../../addons/entries/node.js'
-import { joined } from '../../../lib/transport/memory-pipe.js'
+import { joined } from '../../../addons/transports/memory-pipe.js'
 import { race } from '../../../lib/transport/happy-eyeballs.js'
 import { Clock, runPromises } from '../../support/clock.js'
 import { codeOf } from '../../support/stores.js'

@@ -5,7 +5,7 @@
 import { encoder } from '../../../lib/base/json.js'
 import { ignore, type Abort, type Source, type SourceCallback } from '../../../lib/base/pull.js'
 import { broken, type Connection } from '../../../lib/transport/connection.js'
-import { duplexOf, type WebSocketLike } from '../../../lib/transport/websocket.js'
+import { duplexOf, type WebSocketLike } from '../../../addons/transports/websocket.js'
 import { packetBytes, type Socket } from './line.js'
 
 type Bytes = Uint8Array | string

@@ -17,7 +17,7 @@ import { createRooms, type RoomOptions, type Rooms } from '../../../addons/entri
 import { Chance } from '../../../addons/sim/chance.js'
 import { Shelf } from '../../../addons/sim/journal.js'
 import type { Connection } from '../../../lib/transport/connection.js'
-import { duplexOf } from '../../../lib/transport/websocket.js'
+import { duplexOf } from '../../../addons/transports/websocket.js'
 import { FakePeer, Wire } from '../../addons/adapters/secret-stack/stand-ins.js'
 import { deviceWith } from '../../promises/world/device.js'
 import { journalsInMemory } from '../../promises/world/journals.js'

@@ -11,7 +11,7 @@ import { gzipSync } from 'node:zlib'
 import type { Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import { createStore, type Store, type StoreEvents } from '../../../index.js'
-import { duplexOf } from '../../../lib/transport/websocket.js'
+import { duplexOf } from '../../../addons/transports/websocket.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { until } from '../../support/arrival.js'
 import { profileOf } from '../../support/browser.js'
@@ -47,7 +47,7 @@ test('stores and the codec bundle for browsers, import nothing of Node, and leav
   const entries = [
     ['the main entry', 'index.ts', 515_000],
     ['createStore of the main entry', 'test/system/page/store.ts', 495_000],
-    ['a store without parts', 'lib/host/store/create-small.ts', 325_000],
+    ['a store without parts', 'addons/node/browser/create-small.ts', 325_000],
     ['the codec alone', 'lib/protocol/wire/codec.ts', 14_500]
   ] as const
   for (const [name, path, most] of entries) {

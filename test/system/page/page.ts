@@ -5,7 +5,7 @@
 import { createStore } from '../../../index.js'
 import { doubleline } from '../../../lib/protocol/wire/codec.js'
 import { until } from '../../support/arrival.js'
-import { duplexOf } from '../../../lib/transport/websocket.js'
+import { duplexOf } from '../../../addons/transports/websocket.js'
 
 // As much of the page's surroundings as is used here: the types of the DOM would let all other files use them.
 declare const location: { host: string }

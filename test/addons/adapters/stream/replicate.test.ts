@@ -15,7 +15,7 @@ import { connectionOf, replicate, type AnyStream } from '../../../../addons/entr
 import { createNode, type Transport } from '../../../../addons/entries/node.js'
 import { doubleline } from '../../../../addons/entries/codec.js'
 import { duplexFaults } from '../../../../addons/entries/sim.js'
-import { joined } from '../../../../lib/transport/memory-pipe.js'
+import { joined } from '../../../../addons/transports/memory-pipe.js'
 import { duplexOf } from '../../../../addons/entries/tcp.js'
 import { carries, sideOf } from '../../../support/carrier-check.js'
 import { ask, closed, connected, deferred, pair, readAll, soon } from '../../../support/loopback.js'

@@ -6,7 +6,7 @@ import test, { type Test } from 'tape'
 import { createStore, link, type Frame, type Source } from '../../../../index.js'
 import { createNode, type Connection, type NodeOptions, type Transport } from '../../../../addons/entries/node.js'
 import { VirtualClock } from '../../../../addons/sim/clock.js'
-import { joined } from '../../../../lib/transport/memory-pipe.js'
+import { joined } from '../../../../addons/transports/memory-pipe.js'
 import { doubleline } from '../../../../lib/protocol/wire/codec.js'
 import { codeOf, FakePeer } from '../../../support/stores.js'
 

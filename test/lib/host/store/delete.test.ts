@@ -4,7 +4,7 @@
 import test from 'tape'
 import { bigint, link, type Store } from '../../../../index.js'
 import { journals } from '../../../../lib/host/core/parts.js'
-import { createSmallStore } from '../../../../lib/host/store/create-small.js'
+import { createSmallStore } from '../../../../addons/node/browser/create-small.js'
 import { deleteAll } from '../../../../lib/host/store/deletion.js'
 import { query } from '../../../../lib/host/store/query/live-query.js'
 import { budget } from '../../../../addons/entries/kinds.js'

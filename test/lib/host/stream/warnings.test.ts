@@ -9,7 +9,7 @@ import { createStore, link, type Duplex, type StoreOptions } from '../../../../i
 import { replicate } from '../../../../addons/entries/stream.js'
 import { createRooms } from '../../../../addons/entries/rooms.js'
 import { broken } from '../../../../lib/transport/connection.js'
-import { memory } from '../../../../lib/transport/memory.js'
+import { memory } from '../../../../addons/transports/memory.js'
 import { Clock } from '../../../support/clock.js'
 import { listening, nodeOf, until } from '../../../support/nodes.js'
 import { warningsOf } from '../../../support/process-warnings.js'

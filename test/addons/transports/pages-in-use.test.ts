@@ -11,8 +11,8 @@ import { createRooms, journalsInLevel } from '../../../addons/entries/rooms.js'
 import { replicate, stayConnected } from '../../../addons/entries/stream.js'
 import { SmallNode } from '../../../addons/node/browser/small-node.js'
 import { unreached, type Connection } from '../../../lib/transport/connection.js'
-import { joined } from '../../../lib/transport/memory-pipe.js'
-import { World } from '../../addons/client/world.js'
+import { joined } from '../../../addons/transports/memory-pipe.js'
+import { World } from '../client/world.js'
 import { warningsIn } from '../../support/warnings.js'
 
 type Page = { write(): unknown; wait(): Promise<unknown>; store?: Store }

@@ -7,16 +7,16 @@
  * Sending pauses while `bufferedAmount` is high. Receiving pauses only with `ws`. Browsers cannot
  * pause a WebSocket, so incoming messages are queued there until they are read.
  */
-import { secondRead, secondSource, type GossipError, type SessionError } from '../base/errors.js'
-import { brokenConnection, messageTooLarge, noConnection, notAdmitted, noWebSocket } from '../base/connection-failures.js'
-import { stageFailure } from '../base/failure-warnings.js'
-import { meetReader, readAs, type FarEnd } from '../base/far-end.js'
-import { encoder } from '../base/json.js'
-import { limits } from '../base/limits.js'
-import type { Abort, Source, SourceCallback } from '../base/pull.js'
-import { withoutUserAndQuery } from '../base/redact-address.js'
-import { pieceBytes } from '../base/slow-start.js'
-import type { Connection } from './connection.js'
+import { secondRead, secondSource, type GossipError, type SessionError } from '../../lib/base/errors.js'
+import { brokenConnection, messageTooLarge, noConnection, notAdmitted, noWebSocket } from '../../lib/base/connection-failures.js'
+import { stageFailure } from '../../lib/base/failure-warnings.js'
+import { meetReader, readAs, type FarEnd } from '../../lib/base/far-end.js'
+import { encoder } from '../../lib/base/json.js'
+import { limits } from '../../lib/base/limits.js'
+import type { Abort, Source, SourceCallback } from '../../lib/base/pull.js'
+import { withoutUserAndQuery } from '../../lib/base/redact-address.js'
+import { pieceBytes } from '../../lib/base/slow-start.js'
+import type { Connection } from '../../lib/transport/connection.js'
 
 type Bytes = Uint8Array | string
 type End = Exclude<Abort, null | false>

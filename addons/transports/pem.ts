@@ -4,7 +4,7 @@
  * Windows exports DER, and its shell writes UTF-16. Environment variables often hold `\n` for a
  * line break, and text from YAML or source code may be indented.
  */
-import { decodeText } from '../base/decode-text.js'
+import { decodeText } from '../../lib/base/decode-text.js'
 import { crypto } from './lazy-builtins.js'
 
 /** Returns PEM. Returns the bytes unchanged if they hold no certificate or key in a known form. */

@@ -5,7 +5,7 @@
  * name that a server gives to one connection. The client numbers its writes in a visit from 1, and
  * the server remembers the last number. So the client can send a write again without harm.
  */
-import type { Json } from '../../base/json.js'
+import type { Json } from '../../lib/base/json.js'
 
 /** The WebSocket subprotocol by which a server tells a client from a host. */
 export const subprotocol = 'pull-gossip.client.1'

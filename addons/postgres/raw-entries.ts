@@ -3,14 +3,23 @@
  *
  * It decodes no value, so it needs neither the store's options nor its keys.
  */
-import { parseJson } from '../../base/parse-json.js'
-import { eventKind } from '../kinds/event.js'
-import type { TimelineJson } from '../lives/timeline.js'
-import type { Expire } from '../log/expire-time.js'
-import type { Seq } from '../log/seq-set.js'
-import type { SealField } from '../wire/message.js'
-import { cellKey, heldKey, lifeKey, nameKey, readLife, sealKey, timelineKey, type StoredLife } from './entries.js'
-import { entriesToRedo } from './transactions.js'
+import { parseJson } from '../../lib/base/parse-json.js'
+import { eventKind } from '../../lib/protocol/kinds/event.js'
+import type { TimelineJson } from '../../lib/protocol/lives/timeline.js'
+import type { Expire } from '../../lib/protocol/log/expire-time.js'
+import type { Seq } from '../../lib/protocol/log/seq-set.js'
+import type { SealField } from '../../lib/protocol/wire/message.js'
+import {
+  cellKey,
+  heldKey,
+  lifeKey,
+  nameKey,
+  readLife,
+  sealKey,
+  timelineKey,
+  type StoredLife
+} from '../../lib/protocol/persistence/entries.js'
+import { entriesToRedo } from '../../lib/protocol/persistence/transactions.js'
 
 export type RawCell = {
   kind: string

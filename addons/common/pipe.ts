@@ -1,9 +1,9 @@
 /**
  * Pipes a session's stream and a connection into each other, through the codec.
  */
-import type { Limits } from '../../base/limits.js'
-import type { Duplex, Source } from '../../base/pull.js'
-import { doubleline } from './codec.js'
+import type { Limits } from '../../lib/base/limits.js'
+import type { Duplex, Source } from '../../lib/base/pull.js'
+import { doubleline } from '../../lib/protocol/wire/codec.js'
 
 /** On a slow line, a frame can take longer than a timeout. So `hear` is called whenever bytes arrive. */
 export type FrameStream = Duplex<unknown, unknown> & { hear?(): void }

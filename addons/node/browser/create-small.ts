@@ -2,10 +2,10 @@
  * Creates stores for small bundles. Optional features (parts), such as journals, are included only
  * if the caller passes them.
  */
-import { Core } from '../core/core.js'
-import type { Parts } from '../core/parts.js'
-import { BasicStore } from './basic-store.js'
-import type { AnyStoreOptions } from './options.js'
+import { Core } from '../../../lib/host/core/core.js'
+import type { Parts } from '../../../lib/host/core/parts.js'
+import { BasicStore } from '../../../lib/host/store/basic-store.js'
+import type { AnyStoreOptions } from '../../../lib/host/store/options.js'
 
 /**
  * Creates a store with only some parts: `createSmallStore({ host, journal }, { journals })`.

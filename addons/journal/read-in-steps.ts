@@ -1,8 +1,8 @@
 /**
  * Reads the entries of a journal as work that can be paused (base/slices.ts).
  */
-import { portionSteps, type Work } from '../../base/slices.js'
-import type { Each, Entry, Journal } from './journal.js'
+import { portionSteps, type Work } from '../../lib/base/slices.js'
+import type { Each, Entry, Journal } from '../../lib/protocol/persistence/journal.js'
 
 /** Reads any journal. One that cannot pause gives all its entries in one turn; storing them takes far longer. */
 export function* readInSteps(journal: Journal, each: Each): Work {

@@ -3,7 +3,7 @@
  */
 import type { IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
-import { isLoopback, withoutBrackets } from './ip.js'
+import { isLoopback, withoutBrackets } from '../../lib/transport/ip.js'
 
 /** Whether to believe what an address says of its peer. `hops` counts the proxies between it and this server. */
 export type IsProxy = (address: string, hops: number) => boolean

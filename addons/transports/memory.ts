@@ -3,10 +3,10 @@
  *
  * Each call of `memory()` creates a separate network. Nodes that should connect must share one.
  */
-import { cannotListen } from '../base/connection-failures.js'
+import { cannotListen } from '../../lib/base/connection-failures.js'
 import { joined } from './memory-pipe.js'
-import { unreached, type Connection } from './connection.js'
-import type { Transport } from './transport.js'
+import { unreached, type Connection } from '../../lib/transport/connection.js'
+import type { Transport } from '../../lib/transport/transport.js'
 
 type Accept = (connection: Connection, from: string | null) => void
 

@@ -1,11 +1,11 @@
 /**
  * Dials with the browser's WebSocket. A page can dial, but cannot listen.
  */
-import { shownAddress, withoutUserAndQuery } from '../base/redact-address.js'
-import { misuse, type GossipError } from '../base/errors.js'
-import { noWebSocket } from '../base/connection-failures.js'
-import type { Connection } from './connection.js'
-import type { Transport } from './transport.js'
+import { shownAddress, withoutUserAndQuery } from '../../lib/base/redact-address.js'
+import { misuse, type GossipError } from '../../lib/base/errors.js'
+import { noWebSocket } from '../../lib/base/connection-failures.js'
+import type { Connection } from '../../lib/transport/connection.js'
+import type { Transport } from '../../lib/transport/transport.js'
 import { opened } from './websocket.js'
 
 /** `location.href` begins with `blob:` in a worker that was created from a string. */

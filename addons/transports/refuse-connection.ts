@@ -1,8 +1,8 @@
 /**
  * Refuses a connection without starting a session.
  */
-import type { Source } from '../base/pull.js'
-import type { Connection } from './connection.js'
+import type { Source } from '../../lib/base/pull.js'
+import type { Connection } from '../../lib/transport/connection.js'
 
 export type Why = 'certificate' | 'close' | 'disk' | 'failed' | 'full' | 'key' | 'right' | 'sync'
 

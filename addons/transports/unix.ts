@@ -5,11 +5,11 @@
  */
 import { lstatSync, renameSync, rmSync, type Stats } from 'node:fs'
 import net from 'node:net'
-import { misuse } from '../base/errors.js'
-import { shownAddress } from '../base/redact-address.js'
-import { listen, opened, reached } from './ip.js'
-import { duplexOf } from './socket.js'
-import type { Transport } from './transport.js'
+import { misuse } from '../../lib/base/errors.js'
+import { shownAddress } from '../../lib/base/redact-address.js'
+import { listen, opened, reached } from '../../lib/transport/ip.js'
+import { duplexOf } from '../../lib/transport/socket.js'
+import type { Transport } from '../../lib/transport/transport.js'
 
 /** The longest socket path that all systems allow. A longer path would be truncated silently. */
 const pathBytesMax = 103

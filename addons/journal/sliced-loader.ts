@@ -4,11 +4,11 @@
  * The core's own tasks and timers wait for the end. So a load in slices does what a load in one turn
  * does: no sweep, batch or scrub ever sees half a store.
  */
-import type { Work } from '../../base/slices.js'
-import type { Time } from '../../base/time.js'
-import type { Loader } from './loader.js'
-import type { ReadJournal } from '../../protocol/persistence/journal.js'
-import { readInSteps } from '../../protocol/persistence/read-in-steps.js'
+import type { Work } from '../../lib/base/slices.js'
+import type { Time } from '../../lib/base/time.js'
+import type { Loader } from '../../lib/host/core/loader.js'
+import type { ReadJournal } from '../../lib/protocol/persistence/journal.js'
+import { readInSteps } from './read-in-steps.js'
 
 /** Pass it to one core as `loader`, and then call `load`. */
 export class SlicedLoader implements Loader {

@@ -5,9 +5,9 @@ import type { Agent, AgentOptions, IncomingMessage } from 'node:http'
 import { BlockList, isIP } from 'node:net'
 import { unescape } from 'node:querystring'
 import type { Duplex } from 'node:stream'
-import { misuse } from '../base/errors.js'
+import { misuse } from '../../lib/base/errors.js'
 import { http, https, tls } from './lazy-builtins.js'
-import { withoutBrackets } from './ip.js'
+import { withoutBrackets } from '../../lib/transport/ip.js'
 
 /**
  * Returns the proxy for a WebSocket address, or null for a direct connection.

@@ -1,7 +1,7 @@
 /** Loads the package `ws` at its first use, and has the options with which it dials. */
 import type { ClientOptions } from 'ws'
-import { GossipError } from '../base/errors.js'
-import { limits } from '../base/limits.js'
+import { GossipError } from '../../lib/base/errors.js'
+import { limits } from '../../lib/base/limits.js'
 import { agentFor, proxyFor } from './proxy.js'
 
 /** Time for each address of a name before Node tries the next. Node's default is too short. */

@@ -1,10 +1,10 @@
 /**
  * Joins two in-memory connections. Each reads what the other writes, one chunk at a time.
  */
-import { secondRead, secondSource } from '../base/errors.js'
-import { encoder } from '../base/json.js'
-import { ignore, type Abort, type Sink, type Source, type SourceCallback } from '../base/pull.js'
-import { broken, type Connection } from './connection.js'
+import { secondRead, secondSource } from '../../lib/base/errors.js'
+import { encoder } from '../../lib/base/json.js'
+import { ignore, type Abort, type Sink, type Source, type SourceCallback } from '../../lib/base/pull.js'
+import { broken, type Connection } from '../../lib/transport/connection.js'
 
 type Bytes = Uint8Array | string
 
