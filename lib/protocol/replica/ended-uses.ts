@@ -22,7 +22,7 @@ const unsentUsesMax = 1_000
 function overAtOf({ lifetimes }: Replica, { name, uses }: Expiry): number {
   const ended = uses === null || uses.list.length < 2 ? 0 : uses.shownFrom(endsAt(name))
   if (ended === 0) return Infinity
-  const { to } = uses?.list[0] as Use
+  const { to } = (uses as Uses).list[0] as Use
   return ended > endedUsesMax ? to : lifetimes.overAt(name.kind, to)
 }
 
