@@ -8,7 +8,7 @@ import { readQuoted } from '../kinds/counter-markers.js'
 import type { Change } from '../log/change.js'
 import type { Expiry } from '../log/name-expiry.js'
 import type { Name } from '../log/names.js'
-import { outlasts, type Use, type Uses } from '../log/uses.js'
+import { oldestStartOf, outlasts, type Use, type Uses } from '../log/uses.js'
 import { endsAt } from './lifetime.js'
 import type { Replica } from './replica.js'
 
@@ -86,7 +86,7 @@ export function dropStrayQuotes(replica: Replica, name: Name): void {
   const { markers, expiry } = name
   if (markers === undefined || expiry === null || !name.kind.startsWith('counter')) return
   const { clock, lifetimes, log } = replica
-  const keptFrom = name.isEmpty ? endsAt(name) : expiry.uses?.list[0]?.from ?? expiry.lastStart
+  const keptFrom = name.isEmpty ? endsAt(name) : oldestStartOf(name)
   const isStray = (quote: Change): boolean => {
     const start = lifetimes.startOf(quote)
     if (start >= keptFrom || (quote.expire === null ? start === 0 : outlasts(quote, clock()))) return false

@@ -174,6 +174,22 @@ test('passes on a counter that a relay has kept, when its hub returns and has ke
   t.end()
 })
 
+test('passes on a counter that a relay has kept, when it has just expired at the hub and is then extended', (t) => {
+  const net = new Net()
+  const [hub, relay, leaf] = ['hub', 'relay', 'leaf'].map((host) => net.start(host)) as [Store, Store, Store]
+  const cut = net.dial(relay, hub)
+  net.dial(leaf, relay)
+  net.count(relay, 100)
+  cut()
+  net.keepAlive(hub, 5)
+  net.clock.run(10 * minute)
+  net.dial(relay, hub)
+  hub.counter('n').extend(hub.now() + hour)
+  net.clock.run(second)
+  t.deepEqual(valuesOf(hub, relay, leaf), [105, 105, 105])
+  t.end()
+})
+
 test('resolves settled() when a host gets its own dropped write back from its hub', async (t) => {
   const net = new Net()
   const [hub, ann, bob] = ['hub', 'ann', 'bob'].map((host) => net.start(host)) as [Store, Store, Store]
