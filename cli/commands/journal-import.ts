@@ -7,7 +7,7 @@ import { isGossipError } from '../../lib/base/errors.js'
 import type { Durable } from '../../lib/protocol/persistence/journal.js'
 import { check } from '../../addons/entries/journal.js'
 import { followGraph } from '../../addons/entries/signed.js'
-import { graphMark, straysMark } from '../../lib/protocol/signed/seal-journal.js'
+import { callsMark, graphMark } from '../../lib/protocol/signed/seal-journal.js'
 import { accessOf, createCopy, createLike, type Access } from '../../addons/journal/file/permissions.js'
 import type { CreateFile } from '../../addons/journal/file/folder.js'
 import { openLocked } from '../../addons/journal/open.js'
@@ -36,8 +36,8 @@ export type ImportFlags = SignedFlags & {
 export async function importJournal(folder: string, file: string | undefined, flags: ImportFlags): Promise<void> {
   const { durable, after, limit, json = false } = flags
   const found = await check(folder)
-  // A start with 'all' would remove the mark. A graph's reach does not limit an import.
-  const hasGraph = found.host?.endsWith(graphMark) === true && !found.host.endsWith(straysMark)
+  // A graph's blocks limit an import, but its reach does not.
+  const hasGraph = found.host?.endsWith(graphMark) === true && !found.host.includes(callsMark)
   const follow = hasGraph ? followGraph({ onWarning() {} }) : 'all'
   const owner = await ownerOf(flags.host ?? found.host, flags.generation ?? found.generation, flags, follow)
   if (owner === null) throw new Failure(`the journal in ${folder} has no host name; pass --host NAME.`, exits.usage)

@@ -8,23 +8,14 @@ import { boxKind } from '../../../lib/protocol/kinds/json-body.js'
 import { lastOf, readTimeline, type TimelineJson } from '../../../lib/protocol/lives/timeline.js'
 import { SeqSet } from '../../../lib/protocol/log/seq-set.js'
 import { buildRaw, type RawCell } from '../raw-entries.js'
-import { callsMark, graphMark } from '../../../lib/protocol/signed/seal-journal.js'
 import { callsIn, lastCallsIn } from '../rows/calls.js'
 import { LineExpiries } from '../rows/expiries.js'
 import { fieldsOf, type Claim, type Row } from '../rows/row.js'
 
 /** Returns a journal of `owner` that begins a new life. */
 export function entriesOf(rows: readonly Row[], owner: string, life: string): Map<string, string> {
-  const calls = callsIn(rows)
-  const marked = calls.size === 0 || owner.endsWith(graphMark) ? owner : owner + callsMark
-  const entries = buildRaw({
-    owner: marked,
-    life,
-    cells: cellsOf(rows),
-    timelines: latestTimelines(rows),
-    vector: vectorOf(rows)
-  })
-  for (const [identity, isFollowed] of calls) entries.set(`f${identity}`, String(isFollowed))
+  const entries = buildRaw({ owner, life, cells: cellsOf(rows), timelines: latestTimelines(rows), vector: vectorOf(rows) })
+  for (const [identity, isFollowed] of callsIn(rows)) entries.set(`f${identity}`, String(isFollowed))
   for (const [identity, call] of lastCallsIn(rows)) if (call === null) entries.set(`e${identity}`, 'true')
   return entries
 }

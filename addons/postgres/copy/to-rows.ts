@@ -6,7 +6,7 @@ import { latest, type Expire } from '../../../lib/protocol/log/expire-time.js'
 import { readRaw, type RawCell } from '../raw-entries.js'
 import { ownerOf as identityOf, type Identity } from '../../../lib/protocol/signed/identity.js'
 import { expiresByName } from '../../../lib/protocol/signed/content-rules.js'
-import { withoutCalls } from '../rows/owner.js'
+import { callsMark } from '../../../lib/protocol/signed/seal-journal.js'
 import { keyOf, lineText, RowBuilder, type Call, type RunHead } from '../rows/row.js'
 
 /** Returns the JSON of the rows; none for an empty room. */
@@ -19,7 +19,7 @@ export function rowsOf(entries: ReadonlyMap<string, string>, at: number): string
   const ends = endsOf(identityOf(owner) === null ? cells : cells.filter(({ kind }) => expiresByName(kind)))
   const hasExpiries = ends.size > 0 || cells.some(({ expire }) => expire !== null)
   const expiry = hasExpiries ? { graceMs: limits.graceMs, skewMsMax: limits.skewMsMax } : undefined
-  const rows = new RowBuilder(() => ({ at, owner: withoutCalls(owner), expiry }))
+  const rows = new RowBuilder(() => ({ at, owner: owner.replace(callsMark, ''), expiry }))
   for (const { kind, text, part, author, seq, expire, body, seal, place } of cells) {
     const headOf = (): RunHead => ({ author, kind, timeline: timelines.get(author), seal })
     const known = ends.get(keyOf(kind, text)) ?? null

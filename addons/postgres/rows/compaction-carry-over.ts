@@ -5,7 +5,7 @@
 import { eventKind } from '../../../lib/protocol/kinds/event.js'
 import type { Row, Run } from './row.js'
 
-/** Servers of older versions see a block only when they load the room again. */
+/** A block in one server's option `follow` does not reach the other servers, which may still need the runs. */
 const blockedMs = 7 * 86_400_000
 
 /** Memory has only the newest events. A server that has not read the others within this time is stale. */

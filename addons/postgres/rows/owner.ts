@@ -5,16 +5,11 @@ import { lifeOf, readLife } from '../../../lib/protocol/persistence/entries.js'
 import { hostIn } from '../raw-entries.js'
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
 import { ownerOf as identityOf } from '../../../lib/protocol/signed/identity.js'
-import { callsMark, graphMark } from '../../../lib/protocol/signed/seal-journal.js'
+import { graphMark } from '../../../lib/protocol/signed/seal-journal.js'
 
 /** Returns what a journal has as its owner: the host, then `~` and a mode, such as `signed in NET`. */
 export function ownerOf(replica: Replica): string {
-  return withoutCalls(readLife(lifeOf(replica)).owner as string)
-}
-
-/** Servers agree in their mode whether or not they have calls of `follow` and `block`. */
-export function withoutCalls(owner: string): string {
-  return owner.replace(callsMark, '')
+  return readLife(lifeOf(replica)).owner as string
 }
 
 /** Returns the part of an owner in which all servers must agree: all but the host's or device's name, and whom it follows. */

@@ -112,9 +112,8 @@ export class FollowCalls {
     }
   }
 
-  /** Schedules the entries that are out of date, and the owner's entry, which says whether there are any. */
+  /** Schedules the entries that are out of date. */
   store(writer: JournalWriter | null): void {
-    if (this.unstored.size > 0) writer?.keepOwner()
     for (const identity of this.unstored) {
       if (this.replaced.has(identity)) writer?.note(`e${identity}`, () => 'true')
       writer?.note(`f${identity}`, () => this.kept.get(identity)?.toString() ?? null)

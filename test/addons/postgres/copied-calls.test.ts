@@ -52,7 +52,7 @@ test('keeps a follow and a block when a room is copied into PostgreSQL, and out 
 })
 
 test(
-  'marks the copy of a room that has had a follow graph after a follow, so that older versions open it with no list',
+  'marks the copy of a room that has had a follow graph after a follow, so that tools apply its blocks',
   slow,
   async (t) => {
     const [folder, back, storage] = [scratchFolder(), scratchFolder(), roomsInPostgres(pglite, { schema: 'copied_graph' })]

@@ -12,6 +12,7 @@ import { Clock } from '../../support/clock.js'
 import { chunksOf } from '../../support/exports.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { World } from './graph/world.js'
+import { callsMark, graphMark } from '../../../lib/protocol/signed/seal-journal.js'
 import { ann, bob, carl, eve, hostOf, link, Machine, meet, net, type Host, type HostOptions, type Person } from './hosts.js'
 
 /** Ann's machine, beside a pub at which Bob has counted 1, Carl 10 and Eve 100. */
@@ -180,13 +181,17 @@ for (const when of ['never', 'before a restart', 'while it runs'] as const) {
   })
 }
 
-test('names another net to older versions, so that they refuse the journal, only while it has calls', (t) => {
-  const scene = new Scene({ follow: [] })
-  const hasPlainNet = (): boolean => scene.machine.backup().get('o')?.includes(`~signed in ${net}"`) === true
-  scene.me.follow(bob.id)
-  t.notOk(hasPlainNet())
-  scene.restart([bob])
-  t.ok(hasPlainNet())
+test('keeps the data and the calls when an earlier release has marked the journal, and drops the mark', (t) => {
+  for (const marks of [callsMark, graphMark, callsMark + graphMark]) {
+    const scene = new Scene({ follow: [bob] })
+    scene.me.follow(carl.id)
+    scene.sync()
+    const entries = new Map(scene.machine.backup())
+    entries.set('o', String(entries.get('o')).replace(`~signed in ${net}`, `$&${marks}`))
+    t.true(entries.get('o')?.includes(marks))
+    t.equal(scene.machine.restore(entries).counter('n').value, 11, marks)
+    t.false(scene.machine.backup().get('o')?.includes('~with'))
+  }
   t.end()
 })
 
