@@ -38,9 +38,6 @@ export const cursorBytesMax = 8_192
 /** Bytes of an element of a set in UTF-8. The server applies its own, usually lower, limit. */
 export const elementBytesMax = 4_096
 
-/** The features of every server. Pages of 0.18.0 look for them in its hello. */
-export const commonFeatures = ['edit', 'query', 'resend']
-
 /** The feature of servers that send `made`, and answer `has`. */
 export const hasFeature = 'has'
 

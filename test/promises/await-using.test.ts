@@ -63,7 +63,7 @@ closes(
   (t) => inPage(t, () => createPageRooms({ journal: 'ann', takeover })),
   (rooms) => rooms.open('lunch')
 )
-closes('groups', () => createGroups({ folder: scratchFolder(), strictLogout: true }), (groups) => groups.create())
+closes('groups', () => createGroups({ folder: scratchFolder() }), (groups) => groups.create())
 closes('a pub', () => createPub({ host, journal: scratchFolder() }), (pub) => pub.rooms.open('lunch'))
 closes("a club's pub", () => startPub({ net: 'market', port: 0, folder: scratchFolder() }), (pub) => pub.store.createStream())
 closes('a journal in a folder', () => openJournal(scratchFolder()), write)

@@ -47,7 +47,7 @@ const calls: [method: string, owner: string, create: (t: Test) => object | Promi
   ['close', 'rooms', roomsOf],
   ['close', 'a room', async (t) => (await roomsOf(t)).open('lunch')],
   ['close', 'a connection of rooms', async (t) => (await roomsOf(t)).connect(() => new Promise(() => {}))],
-  ['close', 'groups', () => createGroups({ folder: scratchFolder(), strictLogout: true })],
+  ['close', 'groups', () => createGroups({ folder: scratchFolder() })],
   ['close', 'a pub', () => createPub({ host, journal: scratchFolder() })],
   ['close', "a club's pub", () => startPub({ net: 'market', port: 0, folder: scratchFolder() })],
   ['close', 'a client', () => createClient({ connect: () => new Promise(() => {}), WebSocket })],

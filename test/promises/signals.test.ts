@@ -54,7 +54,7 @@ function inPage(t: Test): void {
 }
 
 const roomsOf = () => createRooms({ host, journal: scratchFolder() })
-const groupsOf = () => createGroups({ folder: scratchFolder(), strictLogout: true })
+const groupsOf = () => createGroups({ folder: scratchFolder() })
 
 function clientOf() {
   const world = new World()

@@ -110,13 +110,8 @@ say('values there', [
   beta.set('tags').values()
 ])
 say('prove', (await alpha.prove('calls', { timeoutMs: 10_000 })).map(({ host, equal, at }) => [host, equal, typeof at]))
-// Without a codec, the counts of bytes are null, and were 0 up to 0.18.0.
-say(
-  'peers',
-  alpha.peers().map(({ rttMs, ...view }) => typesOf({ ...view, bytesIn: view.bytesIn ?? 0, bytesOut: view.bytesOut ?? 0 }))
-)
-const { recvBytes, sentBytes } = alpha.statistics()
-say('statistics', typesOf({ ...alpha.statistics(), recvBytes: recvBytes ?? 0, sentBytes: sentBytes ?? 0 }))
+say('peers', alpha.peers().map(({ rttMs, ...view }) => typesOf(view)))
+say('statistics', typesOf(alpha.statistics()))
 say(
   'explain',
   alpha.explain('level').map((

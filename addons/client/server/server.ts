@@ -5,7 +5,7 @@
  * A client is not a peer and not an author. It has the rights that `authorize` gives to a page. The
  * state of one connected client is a `ClientSession`.
  */
-import { commonFeatures, hasFeature, kinds, type Do, type Kind } from '../messages.js'
+import { hasFeature, kinds, type Do, type Kind } from '../messages.js'
 import { InboundLimits, type InboundLimit } from '../../dial/inbound-limits.js'
 import { Link } from '../../dial/link.js'
 import { isGossipError, misuse, reportable, type GossipError } from '../../../lib/base/errors.js'
@@ -207,7 +207,7 @@ export class ClientServer implements ClientSessionContext {
 
   #beginVisit(connection: Connection, { permit }: ClientWrites): ClientSession['hello'] {
     const { time } = this.store.core
-    const f = [...commonFeatures, ...(hasFewConnections(time) ? [fewFeature] : [])]
+    const f = hasFewConnections(time) ? [fewFeature] : []
     const { sets = false, delete: deletes = false } = permit?.rights ?? {}
     if (sets !== false || deletes !== false) f.push(hasFeature)
     // The name may come from a cookie that the page's scripts must not read.

@@ -76,12 +76,12 @@ export class BudgetHandover {
 
   /**
    * The responsive peers that may give rights to this host. A peer gives only after this host's
-   * first claim. A peer that audits (the feature `h`, or `g` up to 0.18.0) lists the kinds that it knows.
+   * first claim. A peer that audits (the feature `h`) lists the kinds that it knows.
    */
   #peers(): Session[] {
     return [...this.sessions].filter(({ peer, receives, heartbeat, sender }) => {
       const features = peer?.greeting.features
-      const lacksKind = features !== undefined && (features.has('h') || features.has('g')) && !features.has(this.kind)
+      const lacksKind = features?.has('h') === true && !features.has(this.kind)
       return receives && sender.ackSender.hasClaimed && !heartbeat.silent && !lacksKind
     })
   }

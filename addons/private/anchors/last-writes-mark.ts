@@ -20,7 +20,7 @@ import { lastWriteOf, textOf, type Anchor, type Holdings } from './anchor.js'
 /** An anchor names the last writes of so many other authors at most: those with the latest lives. */
 const unanchoredMax = 32
 
-/** Begins each mark. Members up to 0.18.0 keep cells that this host drops, so their anchors must not be compared. */
+/** Begins each mark. Stored anchors without it were summed by other rules, and must not be compared. */
 const rulesTag = '2'
 
 export class LastWritesMark {

@@ -4,8 +4,8 @@
  * A renewed store has its old values under a new author. A change from before would count a second
  * time, so hellos, journals and exports name their generation, and another one is refused.
  *
- * The generation is appended to the hello's `net` and to the journal's host. Versions without
- * generations compare both, and so refuse a renewed peer or journal too.
+ * The generation is appended to the hello's `net` and to the journal's host. So a peer that
+ * knows no generations refuses a renewed host too.
  */
 
 /** Null if the network was never renewed. */

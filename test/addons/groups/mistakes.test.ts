@@ -171,17 +171,17 @@ for (const [mistake, [story, plantIt]] of Object.entries(mistakes)) {
   })
 }
 
-/** Each has the first seed that finds it, and the invariant that it breaks. */
+/** Each has a seed that finds it, and the invariant that it breaks. */
 const falseConfirmations: Record<string, [seed: number, fault: RegExp, plant: () => void]> = {
   'a start that has lost data takes the remaining writes for confirmed': [
-    2,
+    4,
     /has confirmed what the pub lacks/,
     () => plant(Peer.prototype, (one) => one['owed'], (self, right, author) => {
       return self['log'].livesOf(author.host).length > 1 ? new SeqSet() : right(author)
     })
   ],
   "a group hides its session's obstacle": [
-    16,
+    43,
     /names no obstacle/,
     () => plant(PubLink.prototype, (one) => one['errorOf'], () => null)
   ]

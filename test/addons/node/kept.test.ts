@@ -10,7 +10,7 @@ import { WebSocket } from 'ws'
 import type { GossipError } from '../../../index.js'
 import { register, set } from '../../../addons/entries/kinds.js'
 import { databaseOf } from '../../../addons/journal/level/indexed-db-promises.js'
-import { bounds, createNode, deleteAll, keepNode, openJournal } from '../../../addons/entries/browser.js'
+import { bounds, createNode, keepNode, openJournal } from '../../../addons/entries/browser.js'
 import type { KeptNode, KeptNodeOptions, NodeStatus, SmallNode } from '../../../addons/entries/browser.js'
 import { NodeRunner } from '../../../addons/node/browser/kept/node-runner.js'
 import { createNode as createPub, ws, type GossipNode, type NodeOptions } from '../../../addons/entries/node.js'
@@ -825,8 +825,8 @@ test('deletes an account from a page, at the pub and in the database', async (t)
   store.set(`${ann.id}/friends`).add('a dear friend')
   store.counter(`${ann.id}/visits`).increment()
   await store.settled()
-  t.equal(await deleteAll(store, { prefix: '' }).catch(codeOf), 'ERR_OPTION')
-  t.deepEqual([pub.store.names().length, await deleteAll(store, { prefix: `${ann.id}/` })], [3, 3])
+  t.equal(await store.deleteAll({ prefix: '' }).catch(codeOf), 'ERR_OPTION')
+  t.deepEqual([pub.store.names().length, await store.deleteAll({ prefix: `${ann.id}/` })], [3, 3])
   await store.settled()
   await tab.close()
   t.deepEqual([store.names(), pub.store.names()], [[], []])

@@ -23,7 +23,7 @@ type Entries = Map<string, string>
 export async function confirmations(world: World): Promise<void> {
   const { ann, id, link } = await world.family()
   ann.groups.on('filling', ignore).on('clock', ignore)
-  const profile = await world.person('bob', { strictLogout: world.chance.odds(0.3) })
+  const profile = await world.person('bob')
   const history = new Confirmations(world, id, link, ann, profile)
   await history.play().catch((cause: unknown) => {
     throw new Error(`after ${history.log.join(', ')}: ${String(cause)}`, { cause })
