@@ -28,3 +28,18 @@ for (const kind of ['counter', 'set'] as const) {
     })
   }
 }
+
+const often = (host: string): string[] => Array.from({ length: 24 }, () => host)
+
+const setCases: Record<string, Omit<Return, 'kind'>> = {
+  'the host then compacts it': { churnsAfterCut: true, writers: often('ann') },
+  'the host restarts, and then compacts it': { churnsAfterCut: true, restarts: true, writers: often('ann') },
+  'its first element has kept it alive': { repeatsFirst: true, awayMinutes: 105, writers: ['hub', 'ann', ...often('hub')] }
+}
+
+for (const [when, plan] of Object.entries(setCases)) {
+  test(`has all of a set after a cut catch-up when ${when}`, (t) => {
+    t.deepEqual(faultsOfCutReturns({ kind: 'set', batchBytes: 400, ...plan }), [])
+    t.end()
+  })
+}

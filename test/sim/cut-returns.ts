@@ -19,6 +19,10 @@ export type Return = {
   writesFirst?: boolean
   /** Whether the returning host writes to the value between the cut and its next connection. */
   writesAfterCut?: boolean
+  /** Whether `ann` deletes an element of the set, and the returning host compacts it after the cut. */
+  churnsAfterCut?: boolean
+  /** Whether the hub keeps a set alive by adding its first element again, and writes nothing else. */
+  repeatsFirst?: boolean
   /** The hosts that write before the edge leaves, once for each mention. Default: three other hosts. */
   writers?: string[]
   /** Whether the writers write nothing else, so that the returning host forgets them. */
@@ -59,12 +63,18 @@ class Story {
       this.#link('hub', host)
     )
     const cutLeaf = leaf === undefined ? null : this.#link('edge', 'leaf')
+    const passing = this.plan.churnsAfterCut === true
+      ? this.#store('ann').set('value', { expire: this.#clock.date() + hour })
+      : null
+    passing?.add('passing')
     for (const host of writers) this.#write(host)
+    if (passing?.delete('passing') === true) this.#write('ann')
     for (const cut of cuts) cut()
     if (leaf === 'is cut') cutLeaf?.()
     for (let i = 0; i < 3; i += 1) {
       this.#clock.run(awayMinutes * minute / 3)
-      this.#write('hub')
+      if (this.plan.repeatsFirst === true) this.#store('hub').set('value').add('1', { expire: this.#clock.date() + hour })
+      else this.#write('hub')
     }
     if (writesFirst === true) this.#write('edge')
     const [from, to] = leaf === 'is cut' ? ['edge', 'leaf'] : ['hub', 'edge']
@@ -76,6 +86,7 @@ class Story {
     ;(cut ?? cutHub)()
     if (restarts === true) { for (const host of [from, to]) this.#stop(host) }
     if (writesAfterCut === true) this.#write(to)
+    if (this.plan.churnsAfterCut === true) this.#churn(to)
     left = frames
     if (cutsTwice === true) this.#link(from, to, () => (left -= 1) === 0)()
     // That is long enough for a host to drop the value, unless it has heard of the extension.
@@ -127,8 +138,16 @@ class Story {
     if (this.plan.kind === 'set') store.set('value').add(String(this.#written), { expire })
     else store.counter('value').increment(1, { expire })
     // Otherwise the others would forget this writer, and then get all its changes again.
-    if (this.plan.isAlone !== true) store.counter('lasting').increment()
+    if (this.plan.isAlone !== true && !(this.plan.repeatsFirst === true && host === 'hub')) store.counter('lasting').increment()
     this.#clock.run(second)
+  }
+
+  #churn(host: string): void {
+    const set = this.#store(host).set('value', { expire: this.#clock.date() + hour })
+    for (let i = 0; i < 100; i += 1) {
+      set.add(`passing ${i}`)
+      set.delete(`passing ${i}`)
+    }
   }
 
   /** Connects two hosts, and returns a function that cuts the line. No frame reaches `to` after the one for which `isLast` holds. */

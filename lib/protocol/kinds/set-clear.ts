@@ -16,6 +16,7 @@ import {
   byAuthor,
   clearPart,
   keep,
+  nothing,
   raise,
   reachOf,
   Removal,
@@ -27,7 +28,15 @@ import {
 } from './set-body.js'
 import type { Seen, Upto } from './set-body.js'
 import { packSeqs, Reach } from './set-reach.js'
-import { clearedIn } from './set-removal-lookup.js'
+import { clearedIn, removedBy } from './set-removal-lookup.js'
+
+/** What the writer of a clear holds of the set. */
+export type Holding = {
+  /** Returns the seq up to which it has received all changes of an author. */
+  have: (author: string) => Seq
+  /** The start of the oldest use of which it has dropped nothing (log/uses.ts). */
+  since: number
+}
 
 /** A clear includes others' clears up to this many authors. A small `removedBytesMax` lowers it. */
 const includedMax = 64
@@ -52,17 +61,23 @@ export function outlineOf(name: Name, have: (author: string) => Seq = () => Infi
 }
 
 /**
- * The body for a clear by `own`. It covers each author's adds up to `upto`, and `adds`. `cells` is the
+ * The body for a clear by `own`. It covers each author's adds up to `have`, and `adds`. `outline` is the
  * set's outline. The result may exceed `bytesMax`.
  */
 export function clearOf(
-  cells: readonly Change[],
+  name: Name,
+  outline: readonly Change[],
   own: Author,
-  upto: (author: string) => Seq,
+  { have, since }: Holding,
   adds: Seen[],
   bytesMax: number
 ): unknown {
-  const removed = new Map<string, Seq>()
+  const [removed, from] = [new Map<string, Seq>(), fromOf(name, since)]
+  // A clear with a later `from` does not list the older adds that stay, and this host may still lack some.
+  const cells = outline.filter(({ author, body }) => author === own || reachOf(body).from <= from)
+  const cleared = removedBy(cells.filter(({ part }) => part === clearPart))
+  // A new host knows past authors only from the clears.
+  const upto = (id: string): Seq => Math.max(have(id), cleared.uptoOf(id))
   const include = ({ author, part, body }: Change): void => {
     raise(removed, author.id, upto(author.id))
     for (const [id, seq] of removedOf(body)) raise(removed, id, part === clearPart ? Math.max(seq, upto(id)) : upto(id))
@@ -72,7 +87,7 @@ export function clearOf(
   for (const cell of cells) if (!isOptional(cell)) include(cell)
   const namedMax = Math.max(removed.size + 1, Math.min(includedMax, bytesMax / bytesPerIncluded))
   for (const cell of cells) if (isOptional(cell) && staysWithin(namedMax, removed, cell)) include(cell)
-  return keep(0, removed, above(removed, adds))
+  return keep(0, removed, above(removed, adds), startOf(name) ?? 0, new Reach(from, nothing))
 }
 
 /** Whether `removed` has at most `max` authors once it includes a clear. */
@@ -89,7 +104,7 @@ function staysWithin(max: number, removed: Upto, { author, body }: Change): bool
 
 /**
  * Returns a clear that leaves alone the adds that pass `stays`, and those that this host lacks. `have` is as in
- * `SetKind.clear`. `dead` lists adds above it that need not stay: a new host knows no seqs of past authors.
+ * `Holding`. `dead` lists adds above it that need not stay: a new host knows no seqs of past authors.
  */
 export function sparing(
   clear: unknown,
@@ -108,14 +123,15 @@ export function sparing(
     for (const seq of seqs) if (seq > complete && !cleared.has(id, seq) && deadSeqs.get(id)?.has(seq) !== true) spare(id, seq)
   }
   const spared = new Map([...lists].filter(([, seqs]) => seqs.length > 0).map(([id, seqs]) => [id, rising(seqs)]))
-  return keep(0, removed, seenOf(clear), startOf(name) ?? 0, new Reach(heldSince(name), spared))
+  return keep(0, removed, seenOf(clear), startIn(clear), new Reach(reachOf(clear).from, spared))
 }
 
-/** A time after which each held add expires, and no add of a use that this host has dropped (log/uses.ts). */
-function heldSince(name: Name): number {
-  let since = oldestStartOf(name)
-  if (since > 0) visit(name, ({ body, expire }) => since = Math.min(since, startIn(body), momentOf(expire) - 1))
-  return since
+/** A time after which each add of the uses from `since` on expires, and no add of an earlier use. */
+function fromOf(name: Name, since: number): number {
+  if (since === 0 || since > oldestStartOf(name)) return since
+  let from = since
+  visit(name, ({ body, expire }) => from = Math.min(from, startIn(body), momentOf(expire) - 1))
+  return from
 }
 
 /** The `earlier` clear of an author, with as much of `wanted` as fits into `spareBytes` more. */

@@ -8,8 +8,7 @@ import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
 import { clearPart, raise, removedOf, supersededUpto, visit, type Seen } from './set-body.js'
-import { clearOf, outlineOf, sparing } from './set-clear.js'
-import { orCleared } from './set-removal-lookup.js'
+import { clearOf, outlineOf, sparing, type Holding } from './set-clear.js'
 import { covers, liveAddTest, type SetKind } from './set.js'
 
 export class SetCompaction {
@@ -17,29 +16,25 @@ export class SetCompaction {
 
   /**
    * The body for compacting a set: a clear that spares every live add, also those of an ended use, which
-   * peers may have kept alive. `have` is as in `SetKind.clear`.
+   * peers may have kept alive.
    *
    * It cannot just name the removed adds. A peer that was away may hold an earlier add of the same element
    * by the same author, which this host has never seen.
    */
-  sweep(name: Name, have: (author: string) => Seq, own: Author): unknown {
+  sweep(name: Name, { have, since }: Holding, own: Author): unknown {
     const outline = outlineOf(name)
     const isLiveAdd = liveAddTest(name, outline, 0)
-    // By author, the highest seq that the set's cells have or name.
-    const [highest, withDead, dead] = [new Map<string, Seq>(), new Set<string>(), [] as Seen[]]
+    // By author, the highest seq that must go. Live adds above it need not be listed.
+    const [highest, dead] = [new Map<string, Seq>(), [] as Seen[]]
     visit(name, (cell) => {
       const { author: { id }, part, body } = cell
       if (part === clearPart) return
-      raise(highest, id, supersededUpto(cell))
-      if (!isLiveAdd(cell)) withDead.add(id)
+      if (!isLiveAdd(cell)) raise(highest, id, supersededUpto(cell))
       for (const add of removedOf(body)) dead.push(add)
     })
-    for (const [id, seq] of dead) {
-      raise(highest, id, seq)
-      withDead.add(id)
-    }
-    const upto = orCleared(name, (id) => (withDead.has(id) ? Math.min(have(id), highest.get(id) ?? 0) : 0))
-    const clear = clearOf(outline, own, upto, [], this.kind.limits.removedBytesMax)
+    for (const [id, seq] of dead) raise(highest, id, seq)
+    const upto = (id: string): Seq => Math.min(have(id), highest.get(id) ?? 0)
+    const clear = clearOf(name, outline, own, { have: upto, since }, [], this.kind.limits.removedBytesMax)
     return this.kind.fitted(sparing(clear, name, have, isLiveAdd, dead), name, own)
   }
 

@@ -42,12 +42,6 @@ export function clearedIn(name: Name): Removed {
   return (isMany ? name.tracker('clears', (set) => new MergedClears(set)) : null) ?? name.summary(removedBy)
 }
 
-/** Raises `upto` to what the set's clears remove. A new host knows past authors only from these. */
-export function orCleared(name: Name, upto: (author: string) => Seq): (author: string) => Seq {
-  const cleared = clearedIn(name)
-  return (author) => Math.max(upto(author), cleared.uptoOf(author))
-}
-
 export function removedBy(cells: readonly Change[]): Removed {
   if (!cells.some(({ body }) => body instanceof Removal)) return noneRemoved
   const bodies = cells.map(({ body }) => body).filter((body) => body instanceof Removal)

@@ -8,7 +8,7 @@ import { readQuoted } from '../kinds/counter-markers.js'
 import type { Change } from '../log/change.js'
 import type { Expiry } from '../log/name-expiry.js'
 import type { Name } from '../log/names.js'
-import { oldestStartOf, outlasts, type Use, type Uses } from '../log/uses.js'
+import { oldestStartOf, outlasts, startOf, type Use, type Uses } from '../log/uses.js'
 import { endsAt } from './lifetime.js'
 import type { Replica } from './replica.js'
 
@@ -18,12 +18,24 @@ const endedUsesMax = 2
 /** The same for uses with unsent writes (unsent-writes.ts). Each new use visits all cells of its name. */
 const unsentUsesMax = 1_000
 
-/** When the oldest use of a name is over; `Infinity` unless the name shows a later one. */
-function overAtOf({ lifetimes }: Replica, { name, uses }: Expiry): number {
-  const ended = uses === null || uses.list.length < 2 ? 0 : uses.shownFrom(endsAt(name))
-  if (ended === 0) return Infinity
-  const { to } = (uses as Uses).list[0] as Use
+/** When a use of a name is over, by default the oldest; `Infinity` unless the name shows a later one. */
+function overAtOf({ lifetimes }: Replica, { name, uses }: Expiry, index = 0): number {
+  const ended = uses === null || uses.list.length < 2 ? 0 : uses.shownFrom(endsAt(name)) - index
+  if (ended <= 0) return Infinity
+  const { to } = (uses as Uses).list[index] as Use
   return ended > endedUsesMax ? to : lifetimes.overAt(name.kind, to)
+}
+
+/**
+ * The start of the oldest use of which this host has dropped nothing. It may hold only a part of one
+ * that is over, because a peer has sent that part again.
+ */
+export function wholeSince(replica: Replica, name: Name): number {
+  const { clock, lifetimes, unsent } = replica
+  const expiry = lifetimes.hasUses(name.kind) ? name.expiry : null
+  if (expiry?.uses == null) return oldestStartOf(name)
+  const isWhole = ({ to }: Use, index: number): boolean => clock() < overAtOf(replica, expiry, index) || unsent.keeps(name, to)
+  return startOf(name) === undefined ? Math.floor(clock()) : expiry.uses.list.find(isWhole)?.from ?? 0
 }
 
 /** When the oldest use of a name may be dropped. Ask again when the use that the name shows has ended. */

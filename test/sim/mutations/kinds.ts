@@ -62,8 +62,8 @@ export const kindMutations: readonly Mutation[] = [
     seed: 1,
     options: { kinds: true },
     patches: [replace('what a clear of a set covers', (real) =>
-      function(name, have, own) {
-        return real.call(this, name, (author) => have(author) + 3, own)
+      function(name, holding, own) {
+        return real.call(this, name, { ...holding, have: (author) => holding.have(author) + 3 }, own)
       })]
   },
   {
@@ -85,8 +85,8 @@ export const kindMutations: readonly Mutation[] = [
     seed: 5,
     options: { kinds: true, sweeps: true },
     patches: [replace('what a sweep of a set covers', () =>
-      function(name, have, own) {
-        return this.kind.clear(name, have, own)
+      function(name, holding, own) {
+        return this.kind.clear(name, holding, own)
       })]
   },
   {
@@ -94,10 +94,10 @@ export const kindMutations: readonly Mutation[] = [
     seed: 5,
     options: { kinds: true, sweeps: true },
     patches: [replace('what a sweep of a set covers', (real) =>
-      function(name, have, own) {
-        const body = real.call(this, name, have, own)
+      function(name, holding, own) {
+        const body = real.call(this, name, holding, own)
         if (!(body instanceof Removal)) return body
-        const removed = new Map([...body.removed].map(([author, seq]) => [author, Math.max(seq, have(author)) + 3]))
+        const removed = new Map([...body.removed].map(([author, seq]) => [author, Math.max(seq, holding.have(author)) + 3]))
         return new Removal(0, body.start, removed, body.seen, body.reach)
       })]
   }

@@ -137,14 +137,16 @@ export class Resends {
 
   /**
    * Yields a name's markers, so that no deleted count shows, and then its cells, first those that the peer's
-   * vector covers. The session may end at any frame, and the next one takes a live cell at the peer as proof
+   * vector covers or that are over. The session may end at any frame, and the next one takes a live cell at the peer as proof
    * that the peer has the older ones.
    * The peer's own changes keep their place in the catch-up, if it lacks them.
    */
   private *coveredFirst(resend: Resend): Generator<Change | null, void, undefined> {
+    // A vector ends at an author's last live change, so it may cover such a cell in the next session.
+    const isPast = ({ name, expire }: Change): boolean => this.session.replica.lifetimes.isPast(name.kind, undefined, expire)
     for (const kind of [markerKindOf(resend.name.kind), resend.name.kind]) {
-      yield* this.cellsWhere(resend, kind, (cell) => this.isCovered(cell))
-      yield* this.cellsWhere(resend, kind, (cell) => this.isLacking(cell))
+      yield* this.cellsWhere(resend, kind, (cell) => this.isCovered(cell) || (isPast(cell) && this.isLacking(cell)))
+      yield* this.cellsWhere(resend, kind, (cell) => this.isLacking(cell) && !isPast(cell))
     }
   }
 

@@ -123,6 +123,50 @@ test('keeps an add that it has not received yet when it repeats the clear of ano
   t.deepEqual(values(store), ['late'])
 })
 
+test('keeps an add that it has not received yet when the clear of a host that had dropped it covers its seq', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'α')
+  const [now, expire] = [clock.date(), clock.date() + 60_000]
+  const peer = fakePeer(store).say({ a: {}, y: true })
+  const [start, restart] = [now - 9_000, now - 1_000]
+  peer.say({
+    ...said('z~1', 1, [8, '=new', [8, {}, start]], [9, '', [0, { 'z~1': 7 }, {}, restart, restart]]),
+    e: [expire, expire]
+  })
+  clock.run(100)
+  store.set('s').clear()
+  peer.say({ ...said('z~1', 1, [2, '=late', [2, {}, start]]), e: [[restart - 1, expire]], s: 1 })
+  clock.run(100)
+  t.deepEqual(values(store), ['late'])
+  t.end()
+})
+
+test('compacts an expiring set only after a catch-up that was cut has been completed', async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'α')
+  const [start, expire] = [clock.date(), clock.date() + 60_000]
+  fakePeer(store).say({ ...said('z~1', 1, [8, '=new', [8, {}, start]]), e: [expire] }).stop()
+  store.set('s').add('secret')
+  store.set('s').delete('secret')
+  await compact(clock, store)
+  t.ok(holds(store, 'secret'))
+  link(store, storeAt(clock, 'β'))
+  clock.run(500)
+  await compact(clock, store)
+  t.notOk(holds(store, 'secret'))
+})
+
+test('lists no add above the deleted ones, so that older hosts can read the compaction', async (t) => {
+  const clock = new Clock()
+  const [a, b] = chain(clock, 'α', 'β')
+  for (const element of ['old', 'new']) a.set('s').add(element)
+  clock.run(500)
+  b.set('s').delete('old')
+  const changes = kept(b)
+  await compact(clock, b)
+  t.deepEqual(changes.map(({ body }) => body), [[0, { [a.replica.own.id]: 1, [b.replica.own.id]: 1 }, {}]])
+})
+
 test('keeps an add that arrives after a later removal of its author', async (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'α')
