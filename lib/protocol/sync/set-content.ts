@@ -4,9 +4,9 @@
  * A store also writes removals that nobody has asked for, to keep a set small. Those leave all elements in the
  * set, and so do not count as removals. But one that reaches adds which this host lacks may remove anything.
  */
-import { addedOf, clearPart, isElementPart, removedOf, seenOf, startIn } from '../kinds/set-body.js'
+import { addedOf, clearPart, isElementPart, reachOf, removedOf, seenOf, startIn } from '../kinds/set-body.js'
 import { clearedIn, survives } from '../kinds/set-removal-lookup.js'
-import type { SetKind } from '../kinds/set.js'
+import { includes, type SetKind } from '../kinds/set.js'
 import { planned, type Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
@@ -20,17 +20,18 @@ export function setContents(replica: Replica, change: Incoming, body: unknown, b
   if (!isElementPart(change.part)) return [{ action: 'remove' }]
   const element = change.part.slice(1)
   if (addedOf(body) === 0) return [{ action: 'remove', element }]
-  const isPlain = removedOf(body).size + removedOf(before).size === 0 || replacesAdds(replica, change, body, before)
+  const isPlain = removedOf(body).size + removedOf(before).size + addedOf(before) === 0 ||
+    replacesAdds(replica, change, body, before)
   return isPlain ? [{ action: 'add', element }] : [{ action: 'remove', element }, { action: 'add', element }]
 }
 
-/** Whether an add takes the place of those that it removes, or that its cell has removed, so that the element stays. */
+/** Whether an add takes the place of those that it removes or overwrites, or that its cell has removed, so that the element stays. */
 function replacesAdds(replica: Replica, change: Incoming, body: unknown, before: unknown): boolean {
   const { author, seq, text, part, expire } = change
   const name = replica.log.names.find('set', text)
   if (name === undefined || addedOf(body) !== seq || removedOf(body).has(author.id)) return false
   const cell = planned(author, name, part, expire, body)
-  return outlasts(cell, startOf(name) ?? Infinity) && survives(cell, clearedIn(name)) &&
+  return (removedOf(body).size === 0 || outlasts(cell, startOf(name) ?? Infinity)) && survives(cell, clearedIn(name)) &&
     [...removedOf(before).keys()].every((id) => removedOf(body).has(id)) &&
     [...removedOf(body)].every(([id, upto]) => upto <= Math.max(removedOf(before).get(id) ?? 0, knownUpto(replica, name, id)))
 }
@@ -44,14 +45,25 @@ export function removalsOf(replica: Replica, { kind, author, text, part, body }:
   const name = !isElementPart(part) && replica.knowsKind('set') ? replica.log.names.find('set', text) : undefined
   const clear = name && kind.decode(body, part)
   if (name === undefined || name.isEmpty || clear === undefined) return null
+  if (!keepsRemoving(clear, name.find(author, part))) return null
   // A host need not have sent the own adds that it has removed again.
-  const isKnown = (id: string, seq: Seq): boolean => id.startsWith(`${author.host}~`) || seq <= knownUpto(replica, name, id)
+  const isItsOwn = (id: string): boolean => id.startsWith(`${author.host}~`) && id !== replica.own.id
+  const isKnown = (id: string, seq: Seq): boolean => isItsOwn(id) || seq <= knownUpto(replica, name, id)
   const areAllKnown = [...removedOf(clear)].every(([id, seq]) => isKnown(id, seq)) &&
     [...seenOf(clear)].every(([id, seqs]) => isKnown(id, seqs.at(-1) as Seq))
   const isHarmless = canRead && part === clearPart && startIn(clear) >= (startOf(name) ?? Infinity)
   const isOwnElement = (cell: Change): boolean => cell.author.host === author.host && isElementPart(cell.part)
   if (!areAllKnown || (!isHarmless && name.someCells(1, isOwnElement).length === 0)) return null
   return [...(kind as SetKind).elementsRemovedBy(name, clear)].map((element) => ({ action: 'remove', element }))
+}
+
+/**
+ * Whether a clear removes all that its author's earlier one did. That may have replaced the removals of others, which
+ * a peer that is away still needs. A host leaves out the adds of uses that it has dropped.
+ */
+function keepsRemoving(clear: unknown, earlier: Change | undefined): boolean {
+  if (earlier?.part !== clearPart || includes(clear, earlier)) return true
+  return earlier.name.expiry !== null && reachOf(clear).from !== reachOf(earlier.body).from
 }
 
 /** The seq up to which no add of an author is still to come. */

@@ -142,6 +142,41 @@ for (const [lie, changesOf] of Object.entries(lies)) {
   })
 }
 
+test('refuses an add that takes back the earlier one from a visitor that may only add', (t) => {
+  const { clock, hub, refused } = hubWith(() => ({ sets: true, relay: false, write: ({ action }) => action === 'add' }))
+  const spareFirst = [0, { 'eve~1': 9 }, {}, 0, 0, { 'eve~1': 'B' }]
+  fakePeer(hub, 'eve').say(said('eve~1', 1, [1, '=eve', [1, {}]], [2, '', spareFirst], [3, '=eve', [3, {}]]))
+  clock.run(100)
+  t.deepEqual([values(hub), refused], [['eve'], ['right by us']])
+  t.end()
+})
+
+test("refuses a clear of the hub's later adds under another writer ID of the hub", (t) => {
+  const { clock, hub, refused } = hubWith(() => ({ sets: true, write: () => false }))
+  const { id } = hub.replica.own
+  hub.set('s').add('bob')
+  fakePeer(hub, 'eve').say(said('hub~x', 1, [1, '', [0, { [id]: 9 }, {}, 0, 0, { [id]: 'B' }]]))
+  clock.run(100)
+  hub.set('s').add('later')
+  t.deepEqual([values(hub), refused], [['bob', 'later'], ['right by us']])
+  t.end()
+})
+
+test('keeps a removal for a peer that is away when a visitor compacts it, and then takes that back', (t) => {
+  const { clock, hub, visit } = hubWith((user) => ({ sets: true, write: () => user === 'away' }))
+  const away = storeAt(clock, 'away')
+  hub.set('s').add('removed')
+  visit(away)()
+  hub.set('s').delete('removed')
+  const eve = fakePeer(hub, 'eve').say(said('eve~1', 1, [1, '', [0, { [hub.replica.own.id]: 2 }, {}]]))
+  clock.run(100)
+  eve.say({ ...said('eve~1', 1, [2, '', [0, {}, {}]]), s: 1 })
+  clock.run(100)
+  visit(away)
+  t.deepEqual([values(hub), values(away)], [[], []])
+  t.end()
+})
+
 const strangers: Record<string, [Rights, name: string]> = {
   'lacks the right sets': [{ write: () => false }, 's'],
   'may not read the set': [{ sets: true, read: () => false }, 's'],
