@@ -118,13 +118,12 @@ function hello({ version, host, life, net, digest, features, nonce }: Extract<Pa
 }
 
 /** Formats an audit message, with the hash tree addresses that it names. */
-function audited({ nodes, lists, wanted, found, serve, asked, held, spans }: Extract<Parsed, { type: 'audit' }>): string {
+function audited({ nodes, lists, found, serve, asked, held, spans }: Extract<Parsed, { type: 'audit' }>): string {
   const at = (address: string): string => (address === '' ? 'the top' : address)
   const parts = [
     ...nodes.map(([address]) => `sums at ${at(address)}`),
-    ...lists.map(([address]) => `places at ${at(address)}`),
+    ...lists.map(([address, list]) => `${list === '' ? 'wants cells' : 'places'} at ${at(address)}`),
     ...(spans === null ? [] : [`${spans.sums.size} spans`]),
-    ...wanted.map(([address]) => `wants some at ${at(address)}`),
     ...(found === null ? [] : [`${found} differ`]),
     ...(serve === null ? [] : [`wants ${serve}`]),
     ...(asked === null ? [] : [`asks what is held of ${plain(asked.name)}`]),

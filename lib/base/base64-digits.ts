@@ -22,11 +22,3 @@ export function numberIn(text: string, at: number, count: number): number {
 export function areDigits(text: string): boolean {
   return /^[A-Za-z0-9_-]*$/.test(text)
 }
-
-/**
- * The depth of a node in the hash tree that audits compare. Its address has one digit for each
- * level, and may start with a time span and a dot. Both `Ab` and `17.Ab` have depth 2.
- */
-export function depthOf(address: string): number {
-  return address.length - address.indexOf('.') - 1
-}

@@ -4,7 +4,7 @@
 import { overLimit } from '../../base/connection-failures.js'
 import { isCount } from '../../base/limits.js'
 import type { Limits } from '../../base/limits.js'
-import { areDigits, depthOf } from '../../base/base64-digits.js'
+import { areDigits } from '../../base/base64-digits.js'
 import { areStrings, areTokens, isList, isPair, isToken, must, type Fields } from './checks.js'
 
 /** Pairs of a hash tree address and its text. */
@@ -18,7 +18,6 @@ export type ParsedAudit = {
   bodies: boolean
   nodes: Addressed
   lists: Addressed
-  wanted: Addressed
   spans: { spanMs: number; from: number; to: number; sums: Map<number, string> } | null
   found: number | null
   serve: 'all' | 'ends' | null
@@ -26,14 +25,14 @@ export type ParsedAudit = {
   held: string | null
 }
 
-export function parseAudit({ g, o, n, e, p, q, d, x, r, h }: Fields, { auditEntriesMax }: Limits): ParsedAudit {
+export function parseAudit({ g, o, n, e, p, d, x, r, h }: Fields, { auditEntriesMax }: Limits): ParsedAudit {
   must(isPair(g) && g.every(isCount), 'g')
   must(d === undefined || isCount(d), 'g.d')
   must(h === undefined || isToken(h), 'g.h')
   const [from, salt] = g as [number, number]
-  const [nodes, lists, wanted] = [parseNodes(n), parsePositions(p, 3), parsePositions(q, 0)]
+  const [nodes, lists] = [parseNodes(n), parseAddressed(p, (_, positions) => areDigits(positions))]
   const spans = e === undefined ? null : parseSpans(e)
-  const entries = nodes.length + lists.length + wanted.length + (spans?.sums.size ?? 0)
+  const entries = nodes.length + lists.length + (spans?.sums.size ?? 0)
   if (entries > auditEntriesMax) {
     throw overLimit({ what: `an audit with ${entries} entries`, limit: 'auditEntriesMax', max: auditEntriesMax })
   }
@@ -44,7 +43,6 @@ export function parseAudit({ g, o, n, e, p, q, d, x, r, h }: Fields, { auditEntr
     bodies: o === 1,
     nodes,
     lists,
-    wanted,
     spans,
     found: d ?? null,
     serve: x === 'all' || x === 'ends' ? x : null,
@@ -53,7 +51,7 @@ export function parseAudit({ g, o, n, e, p, q, d, x, r, h }: Fields, { auditEntr
   }
 }
 
-const addressPattern = /^(?:[0-9]{1,16}\.)?[A-Za-z0-9_-]{0,4}$/
+const addressPattern = /^(?:[0-9]{1,16}\.|[A-Za-z0-9_-]{0,2})$/
 
 /** Parses the checksums of each address's 64 children: five digits or five dots each. */
 function parseNodes(n: unknown): Addressed {
@@ -62,14 +60,6 @@ function parseNodes(n: unknown): Addressed {
 
 /** One or more checksums: five digits or five dots each. */
 const sumsPattern = /^(?:[A-Za-z0-9_-]{5}|\.{5})+$/
-
-/** Parses lists of positions. Each has the digits that its address lacks of five, plus `more`. */
-function parsePositions(list: unknown, more: number): Addressed {
-  return parseAddressed(
-    list,
-    (address, positions) => areDigits(positions) && positions.length % (5 - depthOf(address) + more) === 0
-  )
-}
 
 function parseAddressed(list: unknown = [], isValid: (address: string, text: string) => boolean): Addressed {
   const isEntry = (entry: unknown): entry is [string, string] =>

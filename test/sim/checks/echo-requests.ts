@@ -5,7 +5,8 @@
  */
 import { latest, momentOf } from '../../../lib/protocol/log/expire-time.js'
 import type { Expire } from '../../../lib/protocol/log/expire-time.js'
-import { positionsOf } from '../../../lib/protocol/audit/hash-tree.js'
+import { hashFrom, seedOf } from '../../../lib/protocol/log/hash-lanes.js'
+import { bucketOf } from '../../../lib/protocol/audit/hash-tree.js'
 import type { Ask, Audit } from '../../../lib/protocol/wire/message.js'
 import type { WireChange } from '../../../addons/sim/adversaries/message-reader.js'
 
@@ -33,21 +34,19 @@ export class EchoRequests {
    * Records an audit message of the peer. `brought` has the changes that came from the peer so far.
    */
   noteAuditReceived(audit: Audit, spanMs: number, brought: ReadonlyMap<string, unknown>): void {
-    const { p = [], q = [], x } = audit
+    const { p = [], x } = audit
     for (const [address] of p) this.add((change) => isBelow(address, change, spanMs))
-    for (const [address, positions] of q) {
-      const digits = 5 - digitsIn(address).length
-      const positionAt = (i: number): string => digitsIn(address) + positions.slice(i * digits, (i + 1) * digits)
-      const wanted = new Set(Array.from({ length: positions.length / digits }, (_, i) => positionAt(i)))
-      this.add((change) => positionsOf(change.kind, change.name, change.part).some((position) => wanted.has(position)))
-    }
     if (x === 'all') this.allowAll(brought)
     if (x === 'ends') this.add(({ expire }) => momentOf(latestExpiryOf(expire)) !== Infinity)
   }
 
-  /** Records an audit message to the peer. If half of the tree differs, all changes are sent. */
-  noteAuditSent({ d = 0, n, p, q, x }: Audit, brought: ReadonlyMap<string, unknown>): void {
-    if (d >= hugeMin && n === undefined && p === undefined && q === undefined && x === undefined) this.allowAll(brought)
+  /**
+   * Records an audit message to the peer. A host sends its cells where it requests the peer's, and
+   * all its changes if half of the tree differs.
+   */
+  noteAuditSent({ d = 0, n, p, x }: Audit, spanMs: number, brought: ReadonlyMap<string, unknown>): void {
+    for (const [address] of p ?? []) this.add((change) => isBelow(address, change, spanMs))
+    if (d >= hugeMin && n === undefined && p === undefined && x === undefined) this.allowAll(brought)
   }
 
   /** Whether a request allows this change to go back. If so, uses up that permission. */
@@ -73,19 +72,10 @@ export function latestExpiryOf(expire: WireChange['expire']): Expire {
   return Array.isArray(expire) ? latest(expire[0], expire[1]) : expire
 }
 
-/**
- * Whether a change is below an address of the hash tree.
- *
- * The address of an expiring name starts with the time span of its expiry.
- */
-function isBelow(address: string, change: WireChange, spanMs: number): boolean {
-  const end = momentOf(latestExpiryOf(change.expire))
-  const span = address.includes('.') ? Number(address.slice(0, address.indexOf('.'))) : null
-  if (span !== (end === Infinity ? null : Math.floor(end / spanMs))) return false
-  return positionsOf(change.kind, change.name, change.part).some((position) => position.startsWith(digitsIn(address)))
-}
-
-/** Returns the digits of an address, without the time span. */
-function digitsIn(address: string): string {
-  return address.slice(address.indexOf('.') + 1)
+/** Whether a change is in a bucket or a span. Any change of a name can carry an expiry in the name's bucket. */
+function isBelow(address: string, { kind, name, part, expire }: WireChange, spanMs: number): boolean {
+  const end = momentOf(latestExpiryOf(expire))
+  if (end !== Infinity) return address === `${Math.floor(end / spanMs)}.`
+  const position = hashFrom(seedOf(kind), name)
+  return address === bucketOf(position) || address === bucketOf(hashFrom(position, part))
 }

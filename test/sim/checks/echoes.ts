@@ -59,7 +59,7 @@ class EchoCheck {
       if ('w' in message) to.act(() => here.requests.noteAsk(message, (key) => here.reader.author(key)))
       if ('g' in message && !('t' in message)) {
         to.act(() => here.requests.noteAuditReceived(message, replicaOf(to.store).limits.skewMsMax, here.brought))
-        there.requests.noteAuditSent(message, there.brought)
+        there.requests.noteAuditSent(message, replicaOf(from.store).limits.skewMsMax, there.brought)
       }
       for (const change of here.reader.changes(message)) {
         this.checkChange(there, change, from, to)

@@ -6,13 +6,12 @@ import test from 'tape'
 import { integer, type Numbers } from '../../../../index.js'
 import type { Audit } from '../../../../lib/protocol/audit/audit.js'
 import { ChecksumComparison } from '../../../../lib/protocol/audit/checksum-comparison.js'
-import { Permit } from '../../../../lib/protocol/sync/access/access.js'
 import { Network, type SimHost } from '../../../../addons/entries/sim.js'
 import { cellsOf, replicaOf } from '../../../../addons/sim/checks/check.js'
 import type { Change } from '../../../../lib/protocol/log/change.js'
 import type { Message } from '../../../sim/link.js'
 import type { Host } from '../../../sim/host.js'
-import { hello, met, type Probe } from '../../../sim/world.js'
+import { met } from '../../../sim/world.js'
 import { slow } from '../../../support/slow.js'
 import { brisk, line } from './audited-hosts.js'
 
@@ -289,6 +288,44 @@ test('soon repairs a lost cell beside one refused counter that is written all th
   t.end()
 })
 
+for (const refuser of ['a', 'b']) {
+  test(
+    `rarely resends the values that expire with a change that ${refuser} refuses, and still repairs others soon`,
+    slow,
+    (t) => {
+      const network = new Network()
+      const authorize = () => ({ write: ({ name }: { name: string }) => name !== 'refused', expire: true })
+      const [reader, writer] = [
+        network.add(refuser, { authorize, limits: { repeatsMax: 10 } }),
+        network.add(refuser === 'a' ? 'b' : 'a', { limits: { repeatsMax: 10 } })
+      ]
+      const expire = replicaOf(writer.store).clock() + 86_400_000
+      for (let i = 0; i < 2_000; i += 1) writer.store.counter(`calls-${i}`, { expire }).increment()
+      writer.store.counter('refused', { expire }).increment()
+      writer.store.register('motd').write('hello')
+      network.link('a', 'b')
+      const told: string[] = []
+      for (const { store } of [reader, writer])
+        store.on('differs', () => told.push('differs')).on('disconnect', () => told.push('end'))
+      const tick = (seconds: number): void => {
+        for (let i = 0; i < seconds; i += 1) {
+          writer.store.counter('ticks').increment()
+          network.run(1_000)
+        }
+      }
+      tick(120)
+      const before = sentBy(writer)
+      tick(300)
+      t.ok(sentBy(writer) - before < 7_000, `${sentBy(writer) - before} changes in five minutes`)
+      const { log } = replicaOf(reader.store)
+      for (const change of [...log.cells()]) if (change.name.text === 'motd') log.drop(change)
+      tick(20)
+      t.deepEqual([reader.store.register('motd').value, told], ['hello', []])
+      t.end()
+    }
+  )
+}
+
 test('soon brings thousands of refused changes when the rule begins to allow them, without reauthorize', slow, (t) => {
   let isAllowed = false
   const { network, b } = refusing(4_000, () => isAllowed)
@@ -425,62 +462,12 @@ function answered(limits: object, fill: (host: Host) => void, question: object):
   }
   probe.hear()
   const replies = probe.say({ g: [0, 7], ...question }).hear() as Record<string, unknown[] | undefined>[]
-  return ['n', 'p', 'q'].map((field) => replies.reduce((sum, reply) => sum + (reply[field]?.length ?? 0), 0))
+  return ['n', 'p'].map((field) => replies.reduce((sum, reply) => sum + (reply[field]?.length ?? 0), 0))
 }
 
 test('a reply has no more entries than a peer accepts', (t) => {
-  // All 64 parts of one address differ, and so does a place at another.
-  const question = { n: [['AA', 'junk-'.repeat(64)]], p: [['BB', 'placed']] }
-  t.deepEqual(answered({ auditEntriesMax: 3 }, () => {}, question), [0, 3, 0])
-  t.end()
-})
-
-test('a reply has both checksums and a list when a large and a small span differ', (t) => {
-  const fill = (host: Host): void => {
-    for (let i = 0; i < 100; i += 1) host.increment(`lease-${i}`, 1, 1_700_006_000_000)
-    host.increment('other', 1, 1_700_009_000_000)
-  }
-  t.deepEqual(answered({}, fill, { e: [60_000, 0, Number.MAX_SAFE_INTEGER, []] }), [1, 1, 0])
-  t.end()
-})
-
-test('a peer blocks no other audit when it asks and then stops reading, or loses the right to read everything', slow, (t) => {
-  const answersBeside = (stop: (stuck: Probe) => () => void): number => {
-    const { world, b, probe: stuck } = met({ pingMs: 500 }, { f: ['h'] })
-    const other = world.probe(b).say(hello('c', 'other', { f: ['h'] }))
-    // A scan of so many takes three steps.
-    for (let i = 0; i < 25_000; i += 1) b.increment(`calls-${i}`)
-    const question = { g: [0, 7], n: [['AA', 'junk-'.repeat(64)]] }
-    const ping = (probe: Probe): Message[] => {
-      const heard = probe.hear()
-      const [sentAt = 0] = (heard as { t?: number[] }[]).findLast((message) => message.t !== undefined)?.t ?? []
-      probe.say({ t: [world.now, sentAt, 0] })
-      return heard
-    }
-    for (const probe of [stuck, other]) probe.say({ a: {}, y: true })
-    for (let i = 0; i < 10; i += 1) {
-      for (const probe of [stuck, other]) ping(probe)
-      world.run(500)
-    }
-    for (const probe of [stuck, other]) probe.hear()
-    stuck.say(question).session.pull(world.now)
-    const goOn = stop(stuck)
-    other.say(question)
-    let answers = 0
-    for (let i = 0; i < 40; i += 1) {
-      goOn()
-      answers += (ping(other) as { p?: unknown }[]).filter(({ p }) => p !== undefined).length
-      world.run(100)
-    }
-    return answers
-  }
-  t.equal(answersBeside(() => () => {}), 1)
-  t.equal(
-    answersBeside((stuck) => {
-      stuck.session.permit = new Permit('stuck', { read: false })
-      return () => void stuck.hear()
-    }),
-    1
-  )
+  // All 64 buckets under one address differ, and so does another bucket.
+  const question = { n: [['A', 'junk-'.repeat(64)]], p: [['BB', 'placed']] }
+  t.deepEqual(answered({ auditEntriesMax: 3 }, () => {}, question), [0, 3])
   t.end()
 })

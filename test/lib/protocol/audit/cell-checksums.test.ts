@@ -15,13 +15,8 @@ import type { Expire } from '../../../../lib/protocol/log/expire-time.js'
 import type { Part } from '../../../../lib/protocol/log/hash-lanes.js'
 import { limits } from '../../../../lib/base/limits.js'
 import { Log } from '../../../../lib/protocol/log/log.js'
-import { HashTree } from '../../../../lib/protocol/audit/hash-tree.js'
 import { Checksums } from '../../../../lib/protocol/audit/checksums.js'
-import { digitsOf } from '../../../../lib/base/base64-digits.js'
-import { replicaOf } from '../../../../addons/sim/checks/check.js'
-import { Clock } from '../../../support/clock.js'
 import { holds } from '../../../support/property.js'
-import { storeAt } from '../../../support/stores.js'
 import { slow } from '../../../support/slow.js'
 
 const dropQueue = { isEmpty: true } as DropQueue
@@ -307,45 +302,6 @@ test('cells with similar names and seqs have different sums, spread evenly over 
   )
   t.end()
 })
-
-for (const embodied of [false, true]) {
-  test(`a scan of an address and its children matches the checksums there${embodied ? ', including values' : ''}`, (t) => {
-    const store = storeAt(new Clock(), 'a')
-    for (let i = 0; i < 200; i += 1) {
-      store.counter(`c${i}`, i % 3 === 0 ? { expire: 'never' } : {}).increment()
-      store.set(`s${i % 7}`).add(`e${i}`)
-    }
-    store.set('s1').extend('never')
-    const { log, audits } = replicaOf(store)
-    if (audits === null) return t.fail('a store audits')
-    const tree = new HashTree([...audits.byFeature.values()], 0, embodied)
-    while (!audits.embody(100));
-    const addresses = Array.from({ length: 64 }, (_, i) => digitsOf(i, 1))
-    const steps = tree.scan(log, new Set(addresses), 1_000, 10)
-    let step = steps.next()
-    while (step.done !== true) step = steps.next()
-    const subtrees = step.value
-    for (const address of addresses) {
-      const { low, high } = tree.part(address)
-      const subtree = subtrees.get(address)
-      const sum = { low: 0, high: 0 }
-      for (const position of subtree?.positions?.values() ?? [])
-        Object.assign(sum, { low: (sum.low + position.low) | 0, high: (sum.high + position.high) | 0 })
-      if (sum.low !== low || sum.high !== high) t.fail(`at ${address}`)
-      for (let i = 0; i < 64; i += 1) {
-        const part = tree.part(address + digitsOf(i, 1))
-        if (subtree?.sumOf(digitsOf(i, 1)).low !== part.low || subtree.sumOf(digitsOf(i, 1)).high !== part.high)
-          t.fail(`at ${address}${digitsOf(i, 1)}`)
-      }
-    }
-    t.equal(
-      [...subtrees.values()].reduce((count, { positions }) => count + (positions?.size ?? 0), 0),
-      401,
-      'every counter, every element, and the end of a set'
-    )
-    t.end()
-  })
-}
 
 test('counts ten thousand cells per step, at most once every forty milliseconds', (t) => {
   const asked: number[] = []

@@ -140,19 +140,18 @@ test('each host sends its content at most once when one of them lost every secon
   t.end()
 })
 
-test('finds one wrong name in two round trips of about 900 bytes, or two and a half among a million names', slow, (t) => {
+test('repairs one wrong name in two round trips of about 900 bytes, by sending a 4,096th of the names both ways', slow, (t) => {
   const more = process.env.NAMES === undefined ? [] : [Number(process.env.NAMES)]
   for (const names of [1_000, count, ...more]) {
     const pair = new Pair(names)
     pair.join()
     const cost = pair.lose((name) => name === 'calls-7')
     t.ok(pair.equal)
-    t.equal(cost.changes, 1)
+    t.ok(cost.changes <= 10 + 3 * names / 4_096, `of ${names} names: ${cost.changes} changes`)
     const found = cost.audits.at(-1) as Audited
-    const [words, bytes] = names > 100_000 ? [5, 1_300] : [4, 1_000]
-    t.ok(found.words === words && found.bytes <= bytes, `of ${names} names: ${found.words} words, ${found.bytes} bytes`)
+    t.ok(found.words === 4 && found.bytes <= 1_000, `${found.words} words, ${found.bytes} bytes`)
     t.ok(
-      cost.words <= 2 * words,
+      cost.words <= 8,
       `${cost.words} with audits that found nothing, because parts that changed within two rounds are not compared`
     )
   }

@@ -1,22 +1,17 @@
 /**
  * Tests each limit of a session at its value and one above.
  */
-import type { Frame, Source, Store } from '../../../../index.js'
+import type { Frame, Source } from '../../../../index.js'
 import type { Limits } from '../../../../lib/base/limits.js'
 import { HashTree } from '../../../../lib/protocol/audit/hash-tree.js'
+import { AuditReplies } from '../../../../lib/protocol/audit/reply.js'
+import { parseAudit } from '../../../../lib/protocol/wire/parse-audit.js'
 import { replicaOf } from '../../../../addons/sim/checks/check.js'
 import { Clock } from '../../../support/clock.js'
 import { codeOf, FakePeer, storeAt } from '../../../support/stores.js'
 import type { Host } from '../../../sim/host.js'
 import { hello, met, one, type Probe } from '../../../sim/world.js'
 import { edge, heard, later, messages, unknownBytes, visited } from '../../../support/limits.js'
-
-/** A store with so many counters. */
-function storeWith(counters: number): Store {
-  const store = storeAt(new Clock(), 'a')
-  for (let i = 0; i < counters; i += 1) store.counter(`n${i}`).increment()
-  return store
-}
 
 /** The frames in which a store passes on the changes of one peer to another. */
 function passedOn(bounds: Partial<Limits>, changes: readonly object[]): Frame[] {
@@ -131,7 +126,7 @@ edge('asksMax', 'an ask may name so many names; one more ends the session', (t) 
 })
 
 edge('auditEntriesMax', 'a message of an audit has so many entries; one more ends the session', (t) => {
-  const word = (count: number): unknown => ({ g: [0, 0], q: Array.from({ length: count }, () => ['AA', 'AAA']) })
+  const word = (count: number): unknown => ({ g: [0, 0], p: Array.from({ length: count }, () => ['AA', '']) })
   const { clock, hand, ends } = visited({ auditEntriesMax: 3 })
   hand.say({ a: {}, u: 0 }).say(word(3))
   clock.run(100)
@@ -141,15 +136,19 @@ edge('auditEntriesMax', 'a message of an audit has so many entries; one more end
   t.deepEqual([ends, hand.heard.at(-1)], [['ERR_SIZE'], { b: 'size' }], 'one above')
 })
 
-edge('auditPlacesMax', 'an audit tells so many positions apart; where there is one more it goes by the sums of parts', (t) => {
-  const { log, audits } = replicaOf(storeWith(4))
-  if (audits === null) return t.fail('a store audits')
-  const placesAt = (placesMax: number): number | undefined => {
-    const { value } = new HashTree([...audits.byFeature.values()]).scan(log, new Set(['']), placesMax, Infinity).next()
-    return value?.get('')?.positions?.size
+edge('auditPlacesMax', 'audits send so many cells an hour again; with one more they wait longer', (t) => {
+  const sendsAfterAnHour = (cells: number): boolean => {
+    const store = storeAt(new Clock(), 'a')
+    for (let i = 0; i < cells; i += 1) store.counter(`n${i}`, { expire: Date.UTC(2100, 0) }).increment()
+    const { audits, limits } = replicaOf(store)
+    while (audits?.embody(100) === false);
+    const treeOf = (salt: number): HashTree => new HashTree([...audits?.byFeature.values() ?? []], salt)
+    const request = parseAudit({ g: [0, 0], p: [[`${treeOf(0).spansFrom(0)[0]}.`, '']] }, limits)
+    const replies = new AuditReplies({ ...limits, auditPlacesMax: 4 })
+    for (let day = -10; day <= 0; day += 1) replies.to(request, treeOf(-day), day * 86_400_000)
+    return new Set(replies.to(request, treeOf(11), 3_600_000).resent).size > 0
   }
-  t.equal(placesAt(4), 4, 'at the limit')
-  t.equal(placesAt(3), undefined, 'one above')
+  t.deepEqual([sendsAfterAnHour(4), sendsAfterAnHour(5)], [true, false])
 })
 
 edge('helloMs', 'a peer that says no hello for so long is given up, not a moment earlier', (t) => {
