@@ -2,6 +2,7 @@
  * Public API of `pull-gossip/records`.
  */
 export { asStored } from '../records/as-stored.js'
+export { withEditors, type Edited, type EditorRules } from '../records/editors/with-editors.js'
 export { records, signedRecords, timeOf } from '../records/open.js'
 export { presence } from '../records/presence/open.js'
 export type { Presence } from '../records/presence/presence.js'

@@ -1,9 +1,10 @@
 /**
  * Defines how rows are stored in registers. Stored data depends on all of it, so it must not change.
  *
- *     PREFIX ID           the row as inserted, with copies of the edits that have replaced its values
- *     PREFIX ID . FIELD   [value] of an edited field, or [] if the field was removed
- *     PREFIX ID .         the position of a moved row
+ *     PREFIX ID                  the row as inserted, with copies of the edits that have replaced its values
+ *     PREFIX ID . FIELD          [value] of an edited field, or [] if the field was removed
+ *     PREFIX ID .                the position of a moved row
+ *     $edit/ PREFIX ID . FIELD   in a signed store, other people's edits of a field (editors/editors.ts)
  *
  * An ID has 30 hexadecimal digits: a stamp, and then 16 digits of chance or of a key's hash. The last
  * digit is not zero. In a signed store, the prefix begins with the author's identity.
@@ -24,6 +25,9 @@ export const copiedField = '$edited'
 
 /** Stands for a field in the name of a moved row's position. */
 export const movedField = ''
+
+/** Begins the name of a register that a row's editors write. It has no owner, so everybody may write it. */
+export const editorsPrefix = '$edit/'
 
 const idInName = /\/[\da-f]{29}[1-9a-f](?:\.|$)/
 const parentInPrefix = /\/[\da-f]{29}[1-9a-f](?=[/@])/g

@@ -110,8 +110,10 @@ export class IndexBuild implements Watcher {
   }
 
   #readPresent(key: string): IndexedRow {
-    const { merged, chars } = this.list.peekAt(key)
-    return { key, fields: this.reader.fieldsOf(merged), steps: rowSteps + (chars >> 6) }
+    const { list, reader } = this
+    const { merged: own, chars } = list.peekAt(key)
+    const merged = reader.editors?.merge(list.naming.nameAt(list.prefix, key), own).merged ?? own
+    return { key, fields: reader.fieldsOf(merged), steps: rowSteps + (chars >> 6) }
   }
 
   *#enterAll(): Work {

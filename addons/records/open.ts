@@ -4,6 +4,7 @@
 import { misuse } from '../../lib/base/errors.js'
 import type { Json } from '../../lib/base/json.js'
 import { check } from '../../lib/base/option-rules.js'
+import type { EditorsPart } from './editors/with-editors.js'
 import { idDigits, parseName, stampOf } from './format.js'
 import { checkArguments, checkPrefixFits } from './handle-cache.js'
 import { namingOf, type RowNaming } from './row-naming.js'
@@ -60,9 +61,10 @@ export function records<Fields extends object & { id?: never } = Record<string, 
   const index = indexes[naming.sort] ??= new RowIndex(port, naming, scheduler)
   const list = index.listOf(prefix)
   return list.handles.obtain(store, schema, () => {
+    const editors = schema && (schema['~standard'] as EditorsPart).openEditors?.({ store, list }, schema)
     index.sweeper.use(store)
     scheduler.addDue(list)
-    return new Records({ store, list, reader: new RowReader(schema, list) }, schema, stamps, warnings)
+    return new Records({ store, list, reader: new RowReader(schema, list, editors) }, schema, stamps, warnings)
   }) as Records<Fields, Input>
 }
 

@@ -16,9 +16,10 @@ import {
   searchCostOf,
   searchRegisters,
   wakeLateSweep,
-  writersOf
+  writersOf,
+  writesByIdentity
 } from '../../lib/host/core/inspect-registers.js'
-import type { ScannedRegister, Sorter } from '../../lib/host/core/inspect-registers.js'
+import type { ScannedRegister, SignedWrite, Sorter } from '../../lib/host/core/inspect-registers.js'
 import { hasJournal, isSigned } from '../../lib/host/core/inspect.js'
 import { unforeseenKey } from '../../lib/host/core/random-ids.js'
 import { watchExpiringWrites, type ExpiringWrite } from '../../lib/host/core/watch-expiring-writes.js'
@@ -36,7 +37,7 @@ export { copyOf, scanSteps } from '../../lib/protocol/log/name-scan.js'
 export { isServerName } from '../../lib/protocol/log/server-names.js'
 export { transientSuffix } from '../../lib/protocol/log/transient.js'
 export { identityIn, ownerOf } from '../../lib/protocol/signed/identity.js'
-export type { BasicStore, ExpiringWrite, Identity, ScannedRegister, Sorter }
+export type { BasicStore, ExpiringWrite, Identity, ScannedRegister, SignedWrite, Sorter }
 
 /** Two independent keys, because one hash has only 32 bits. */
 export type HashSecret = readonly [HashKey, HashKey]
@@ -168,4 +169,9 @@ export function portOf(store: BasicStore): Port {
   const port = ports.get(core) ?? new Port(core)
   ports.set(core, port)
   return port
+}
+
+/** Only lists with editors call this. It is no method of `Port`, so that bundles without editors lack it. */
+export function writesOf(store: BasicStore, name: string, counts: (identity: Identity) => boolean): SignedWrite[] {
+  return writesByIdentity(store.core, name, counts)
 }

@@ -56,7 +56,7 @@ const timeRule: Rule = ['whole milliseconds since 1970', (value) => isCount(valu
  * A live list of rows. Create it with `records`.
  *
  * A write that throws has changed nothing. Its code is `ERR_OPTION` for an invalid argument or row,
- * `ERR_RIGHT` for another identity's row, or that of a register's `write`.
+ * `ERR_RIGHT` for a field of another identity's row that you may not edit, or that of a register's `write`.
  */
 export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
   private readonly positions = new FractionalPositions()
@@ -152,17 +152,19 @@ export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
     check('the changes of update', fieldsRule, changes)
     // A bound `update` that handles a click gets the event here, which is ignored.
     if (!isObject(options) || isPlainObject(options)) checkOptions(options, { replace: flag }, 'update')
-    const stored = this.findWritable(id)
+    const { schema, source: { reader, reader: { editors }, list, list: { port, prefix } } } = this
+    const stored = this.findWritable(id, editors !== undefined)
     if (stored === undefined) return false
-    // A changed copy of the row has these two fields.
+    // A changed copy of the row has these fields.
     const given = new Map<string, unknown>(Object.entries(changes))
     if (given.get('id') === id) given.delete('id')
     if (given.get('$by') === stored.author) given.delete('$by')
-    const { schema, source: { reader, list: { port, prefix } } } = this
+    if (editors !== undefined) given.delete('$editedBy')
     // Only a schema needs the other fields.
-    const merged = stored.merged(schema === undefined ? [...given.keys()] : undefined)
-    if (!isPlainObject(merged)) throw misuse(`the row ${shown(id)} is not an object, so it can only be deleted`)
+    const own = stored.merged(schema === undefined ? [...given.keys()] : undefined)
+    if (!isPlainObject(own)) throw misuse(`the row ${shown(id)} is not an object, so it can only be deleted`)
     checkFields(given.keys())
+    const merged = (editors?.merge(stored.name, own).merged ?? own) as typeof own
     const { edits, doubt } = editsOf({
       schema,
       bodyBytesMax: port.limits.bodyBytesMax,
@@ -175,7 +177,9 @@ export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
     const fields = edits.map(([field]) => field)
     const problem = longFieldProblem(port, stored.name, fields)
     if (problem !== undefined) throw misuse(problem)
-    this.writeEdits(stored, merged, edits)
+    if (editors !== undefined && stored.author !== port.identity) editors.write(stored.name, own, edits)
+    else this.writeEdits(stored, own, [...editors?.adoptedBeside(stored.name, own, edits) ?? [], ...edits])
+    list.endWrite()
     if (doubt !== null) this.warnings.doubted(prefix, fields, doubt)
     return true
   }
@@ -208,8 +212,15 @@ export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
     }
     const stored = this.findWritable(id)
     if (stored === undefined) return false
-    extendRow(this.source.store, [stored.name, ...stored.editNames()], expire)
-    this.source.list.endWrite()
+    const { store, list, reader: { editors } } = this.source
+    // Nobody can extend what another identity has written, so the author repeats the editors' values.
+    if (editors !== undefined && (list.port.expiryOf(stored.name) ?? Infinity) < (expire === 'never' ? Infinity : expire)) {
+      const own = stored.merged()
+      if (isPlainObject(own)) this.writeEdits(stored, own, editors.adopted(stored.name, own))
+      list.complete()
+    }
+    extendRow(store, [stored.name, ...stored.editNames()], expire)
+    list.endWrite()
     return true
   }
 
@@ -234,10 +245,11 @@ export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
     return this.source.list.find(id)
   }
 
-  private findWritable(id: string): StoredRow | undefined {
+  /** With `hasEditors`, the caller checks the right for each field. */
+  private findWritable(id: string, hasEditors = false): StoredRow | undefined {
     const stored = this.find(id)
     this.source.store.checkOpen()
-    this.checkOwner(stored?.name ?? '')
+    if (!hasEditors) this.checkOwner(stored?.name ?? '')
     return stored
   }
 
@@ -290,7 +302,6 @@ export class Records<Fields, Input = Fields> extends LiveRows<Fields> {
     const isRewritten = needsRewrite(list.port, stored.name, changes, computed)
     this.writeFields(stored, [...edits, ...outdated])
     if (isRewritten) list.sweeper.eraseReplaced(store, stored.name, computed)
-    list.endWrite()
   }
 
   /** Writes all registers or none. They expire with their row, and win against the edits whose copies are in it. */

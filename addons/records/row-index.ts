@@ -56,10 +56,8 @@ export class RowIndex implements Sorter {
     this.sweeper = new RowSweeper(port)
     this.textIn = port.cellReader()
     scheduler.addIndex(this)
-    port.watchRegisters((name) => this.#note(name))
-    port.hidden.watch((authors) => {
-      for (const { prefix, scan } of this.#scopes) scan.add(this.#review(prefix, authors))
-    })
+    port.watchRegisters((name) => this.note(name))
+    port.hidden.watch((authors) => this.rescan((prefix) => this.#review(prefix, authors)))
   }
 
   hasList(prefix: string): boolean {
@@ -113,7 +111,13 @@ export class RowIndex implements Sorter {
     else if (this.sweeper.wants(prefix)) this.scheduler.addDue(this.listOf(prefix))
   }
 
-  #note(name: string): void {
+  /** Runs work that takes some rows again, for the prefix of each scope. The lists are incomplete meanwhile. */
+  rescan(workOf: (prefix: string) => Work): void {
+    for (const { prefix, scan } of this.#scopes) scan.add(workOf(prefix))
+  }
+
+  /** Takes a register before the next read. It is safe in the middle of a write. */
+  note(name: string): void {
     const isInScope = this.#scopes.some(({ prefix }) => name.startsWith(prefix, this.naming.offset))
     if (!isInScope || parseName(name) === null) return
     this.#noted.add(name)

@@ -5,6 +5,7 @@ import { frozen, textOf } from '../../lib/base/json.js'
 import { limits } from '../../lib/base/limits.js'
 import { withoutUndefined } from '../common/plain-data.js'
 import { storedFieldsOf } from './as-stored.js'
+import type { Editors } from './editors/editors.js'
 import { keepWith } from './handle-cache.js'
 import type { Identity } from './port.js'
 import { isPlainObject, validate, type SchemaIssue, type StandardSchema, type Validated } from './schema.js'
@@ -32,7 +33,7 @@ export class RowReader<Fields> {
   readonly #cache = new WeakMap<StoredRow, Cached<Fields>>()
 
   /** `list` stays in memory while the app holds a row, so that the next read returns the same object. */
-  constructor(private readonly schema: StandardSchema | undefined, private readonly list: object) {}
+  constructor(private readonly schema: StandardSchema | undefined, private readonly list: object, readonly editors?: Editors) {}
 
   /** Returns undefined for an invalid row. */
   read(stored: StoredRow): Row<Fields> | undefined {
@@ -49,13 +50,13 @@ export class RowReader<Fields> {
 
   /** Like `read`, but returns a new object, and keeps nothing. */
   #peek(stored: StoredRow): Row<Fields> | undefined {
-    const result = this.#validate(stored.merged())
+    const own = stored.merged()
+    const { merged = own, editedBy } = this.editors?.merge(stored.name, own) ?? {}
+    const result = this.#validate(merged)
     if (result.issues) return undefined
     // In an update, undefined removes a key. So a copy of the row must have none.
-    return labelled(
-      stored,
-      (this.schema === undefined ? result.value : withoutUndefined(result.value, limits.depthMax)) as Fields
-    )
+    const fields = (this.schema === undefined ? result.value : withoutUndefined(result.value, limits.depthMax)) as Fields
+    return labelled(stored, editedBy === undefined ? fields : { ...fields, $editedBy: editedBy })
   }
 
   /**
@@ -69,6 +70,7 @@ export class RowReader<Fields> {
 
   /** Whether each string that a row shows in a field is in its stored text. A schema may make up strings. */
   showsAsStored(field: string): boolean {
+    if (this.editors?.fields.includes(field) === true) return false
     return field !== '$by' && (this.schema === undefined || storedFieldsOf(this.schema).includes(field))
   }
 

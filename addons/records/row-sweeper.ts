@@ -69,13 +69,13 @@ export class RowSweeper {
 
   /** Call it after an update. Its edits are written already, so this reports a refusal instead of throwing. */
   eraseReplaced(store: BasicStore, row: string, computed: Values): void {
-    this.#attempt(store, textStays, () => eraseReplaced(store, row, computed))
+    this.attempt(store, textStays, () => eraseReplaced(store, row, computed))
   }
 
   /** Deletes rows of a list whose parent row is deleted already, so it reports a refusal instead of throwing. */
   deleteRows(store: BasicStore, prefix: string, names: readonly string[]): void {
     this.noteUsed(prefix)
-    this.#attempt(store, `a row is deleted, but its list ${shown(prefix)} stays until you call deleteAll`, () => {
+    this.attempt(store, `a row is deleted, but its list ${shown(prefix)} stays until you call deleteAll`, () => {
       for (const name of names) deleteName(store, 'register', name)
     })
   }
@@ -91,7 +91,7 @@ export class RowSweeper {
     const problem = row.key === undefined
       ? 'a row is deleted, but its edits stay stored for now'
       : `a row's edits may expire before it, or ${textStays}`
-    this.#attempt(store, problem, () => {
+    this.attempt(store, problem, () => {
       for (const name of row.leftovers()) deleteName(store, 'register', name)
       if (row.key !== undefined) extendEdits(store, row.name, row.editNames())
       isSwept = true
@@ -102,7 +102,7 @@ export class RowSweeper {
   }
 
   /** Reports a write that the store refuses. Of several refusals in a row, it reports only the first. */
-  #attempt(store: BasicStore, problem: string, write: () => void): void {
+  attempt(store: BasicStore, problem: string, write: () => void): void {
     try {
       write()
       this.#isFailing = false

@@ -5,8 +5,9 @@
 import React from 'react'
 import test from 'tape'
 import { useValue, type Subscribable } from '../../../addons/entries/react.js'
-import { asStored, records } from '../../../addons/entries/records.js'
+import { asStored, records, withEditors } from '../../../addons/entries/records.js'
 import { countingSchema, fill, longRows } from '../records/lists.js'
+import { ann, bob, hostOf, link } from '../signed/hosts.js'
 import { Clock } from '../../support/clock.js'
 import { storeAt } from '../../support/stores.js'
 import { thrown } from '../../support/thrown.js'
@@ -168,4 +169,17 @@ test('renders a count and a window later, instead of blocking, when a view of th
   t.ok(schema.reads < longRows / 4, `${schema.reads} rows were read`)
   clock.run(100)
   t.deepEqual([count.shown, window.shown], [[undefined, 1], [0, 1]])
+})
+
+test("renders again when an editor changes somebody else's row", (t) => {
+  const [clock, root, schema] = [new Clock(), new Root(), withEditors(countingSchema(), { state: '*' })]
+  const [anns, bobs] = [hostOf(clock, ann), hostOf(clock, bob)]
+  link(anns, bobs)
+  const id = records(anns, 'issue/', schema).insert({ state: 'open' })
+  clock.run(500)
+  root.render(() => useValue(records(anns, 'issue/', schema).row(id))?.['state'])
+  records(bobs, 'issue/', schema).update(id, { state: 'closed' })
+  clock.run(500)
+  t.deepEqual(root.shown, ['open', 'closed'])
+  t.end()
 })

@@ -1,0 +1,87 @@
+/**
+ * Follows the registers of editors: tells an index which rows they change, and erases this identity's outdated edits.
+ */
+import { MultiMap } from '../../../lib/base/multi-map.js'
+import { ignore } from '../../../lib/base/pull.js'
+import { forEachInSteps, type Work } from '../../../lib/base/slices.js'
+import { editorsPrefix, parseName } from '../format.js'
+import { copyOf, deleteName, ownerOf, rewriteRegister, scanSteps, writesOf, type BasicStore, type Port } from '../port.js'
+import type { RowIndex } from '../row-index.js'
+import { SlicedJob } from '../sliced-job.js'
+import { partsOf } from './editors.js'
+
+/** The cost of looking at one register, in the steps of base/slices.ts. */
+const nameSteps = 10
+
+const watched = /* @__PURE__ */ new WeakSet<RowIndex | BasicStore>()
+
+/** Call it for each list with editors. It starts once for each index and store. */
+export function watchEdits(store: BasicStore, index: RowIndex): void {
+  if (!watched.has(index)) keepCurrent(index)
+  if (!watched.has(store)) eraseOutdated(store, index)
+  watched.add(index).add(store)
+}
+
+function keepCurrent(index: RowIndex): void {
+  const { port } = index
+  port.watchRegisters((name) => {
+    const row = editedRowOf(name)
+    if (row !== null) index.note(row)
+  })
+  // A hidden identity may have edited the rows of any author.
+  port.hidden.watch(() => index.rescan((prefix) => forEachEdit(port, prefix, index.naming.offset, (row) => index.take(row))))
+}
+
+/** Erases this identity's edits once the author has replaced them or deleted their row. Nobody else can. */
+function eraseOutdated(store: BasicStore, { port, scheduler, sweeper }: RowIndex): void {
+  /** By row, the registers in which this identity has an edit. */
+  const ownEdits = new MultiMap<string>()
+  /** The row of each register that has to be looked at. */
+  const due = new Map<string, string>()
+  const sweep = (row: string, name: string): void => {
+    const [base] = writesOf(store, name, (identity) => identity === port.identity).flatMap(partsOf)
+    if (typeof base !== 'number') return ownEdits.delete(row, name)
+    ownEdits.add(row, name)
+    sweeper.attempt(store, "an edit of another person's row stays stored for now", () => {
+      if (port.deletersOf(row).length > 0) deleteName(store, 'register', name)
+      else if (base < port.stampOf(name.slice(editorsPrefix.length))) rewriteRegister(store, name, null)
+    })
+  }
+  const round = {
+    publish(): void {
+      for (const [name, row] of [...due]) {
+        due.delete(name)
+        sweep(row, name)
+      }
+    }
+  }
+  const note = (row: string, name: string): void => {
+    due.set(name, row)
+    scheduler.addDue(round)
+  }
+  port.watchRegisters((name) => {
+    const editedRow = editedRowOf(name)
+    if (editedRow !== null) return note(editedRow, name)
+    const row = ownEdits.size === 0 ? undefined : parseName(name)?.row
+    if (row !== undefined) { for (const edit of ownEdits.of(row)) note(row, edit) }
+  })
+  new SlicedJob(port.time, ignore).add(forEachEdit(port, '', 0, note))
+}
+
+/** Visits the editors' registers of all rows that have a prefix at an offset. */
+function* forEachEdit(port: Port, prefix: string, offset: number, visit: (row: string, name: string) => void): Work {
+  for (const batch of port.scan(editorsPrefix, 0)) {
+    const names = batch.map(({ name }) => copyOf(name)).filter((name) => name.startsWith(prefix, editorsPrefix.length + offset))
+    yield scanSteps + batch.length
+    yield* forEachInSteps(names, nameSteps, (name) => {
+      const row = editedRowOf(name)
+      if (row !== null) visit(row, name)
+    })
+  }
+}
+
+/** The name of the row whose editors write a register; null for any other register. */
+function editedRowOf(name: string): string | null {
+  const row = name.startsWith(editorsPrefix) ? parseName(name.slice(editorsPrefix.length))?.row : undefined
+  return row !== undefined && ownerOf(row) !== null ? row : null
+}
