@@ -38,7 +38,7 @@ const checkedElsewhere: Record<string, string[]> = {
   'docs/addons/without-redis.md': ['js', 'jsx'],
   'docs/guide/choosing.md': ['js'], // test/system/crowded/browser-node.test.ts
   'docs/guide/clocks.md': ['js'], // test/system/crowded/browser-node.test.ts
-  // test/system/ssb/manual.test.ts, terminal-app.test.ts, test/system/page/strangers-guide.test.ts, test/system/ssb
+  // test/system/ssb/manual.test.ts, test/system/streams/tracker.test.ts, test/system/page/strangers-guide.test.ts, test/system/ssb
   'docs/guide/social-app.md': ['js', 'html'],
   'docs/guide/streams.md': ['js'], // test/system/streams/manual.test.ts
   'docs/guide/tcp.md': ['js'], // test/system/streams/manual.test.ts

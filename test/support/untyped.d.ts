@@ -31,3 +31,9 @@ declare module 'pull-stream-protocol-checker' {
   function checker(forbidExtraRequests?: boolean, enforceStreamTermination?: boolean, notifyEagerly?: boolean): Probe
   export = checker
 }
+
+// Only test/system/streams installs this package, which example/terminal imports.
+declare module 'cbor-x' {
+  export function encode(value: unknown): Uint8Array
+  export function decode(bytes: Uint8Array): unknown
+}
