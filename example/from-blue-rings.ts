@@ -1,7 +1,7 @@
 /**
  * Imports a blue-rings network: subscribes to its hosts, and writes their values into a store.
  *
- *     node --import tsx example/from-blue-rings.ts tcp://127.0.0.1:4000 tcp://127.0.0.1:4001 --to 127.0.0.1:5000
+ *     node example/from-blue-rings.ts tcp://127.0.0.1:4000 tcp://127.0.0.1:4001 --to 127.0.0.1:5000
  *
  *     --to HOST:PORT             a store served by pull-gossip/tcp and the doubleline codec
  *     --host import              the name under which it writes: always the same one, used by nobody else, one run at a time
@@ -14,12 +14,12 @@
 import net from 'node:net'
 import { parseArgs } from 'node:util'
 import pull from 'pull-stream'
-import { createStore, type Store } from '../index.js'
-import { connect } from '../addons/entries/tcp.js'
-import { doubleline } from '../lib/protocol/wire/codec.js'
-import { Merged } from './blue-rings/merged.js'
-import { Transfer, type Summary } from './blue-rings/transfer.js'
-import { Frames, readMessage, type Counting } from './blue-rings/wire.js'
+import { createStore, type Store } from 'pull-gossip'
+import { connect } from 'pull-gossip/tcp'
+import { doubleline } from 'pull-gossip/codec'
+import { Merged } from './blue-rings/merged.ts'
+import { Transfer, type Summary } from './blue-rings/transfer.ts'
+import { Frames, readMessage, type Counting } from './blue-rings/wire.ts'
 
 type Address = { host: string; port: number }
 type Task = { from: string[]; to: Address; host: string; seconds: number; counting: Counting; network: string | undefined }

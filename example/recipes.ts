@@ -1,14 +1,12 @@
 /**
  * Charges, payments, jobs, quotas and reports that survive a crash, if the host has a journal.
  * docs/addons/budgets.md and docs/addons/without-redis.md give the conditions of each function.
- *
- * Copy the functions that you need, and import from `pull-gossip`, `pull-gossip/node` and
- * `pull-gossip/kinds` instead of the paths below.
+ * Copy the functions that you need.
  */
 import { renameSync, writeFileSync } from 'node:fs'
-import { isGossipError, type Bus, type Counter, type Json, type Store } from '../index.js'
-import type { GossipNode } from '../addons/entries/node.js'
-import { budget, slidingWindow } from '../addons/entries/kinds.js'
+import { isGossipError, type Bus, type Counter, type Json, type Store } from 'pull-gossip'
+import type { GossipNode } from 'pull-gossip/node'
+import { budget, slidingWindow } from 'pull-gossip/kinds'
 
 /** Returns whether the customer paid. Resolves when the journal has the charge. */
 export async function charge(store: Store, who: string, cents: number): Promise<boolean> {

@@ -5,8 +5,8 @@
  * of different machines are not of one clock; an element that anybody removed is out for good; the latest end of a name holds. Packets
  * that had ended when they came are left out, as there.
  */
-import type { Json } from '../../index.js'
-import type { Element, Fact, Packet } from './wire.js'
+import type { Json } from 'pull-gossip'
+import type { Element, Fact, Packet } from './wire.ts'
 
 /** A counter: what each host added and took away, or single increments, of rings before 1.1. */
 export type Counts = { up: Map<string, bigint>; down: Map<string, bigint>; tickets: Map<string, bigint> }

@@ -6,9 +6,9 @@
  * fleet first.
  */
 import pull from 'pull-stream'
-import { bigint, isGossipError, limits, type ChangeView, type Counter, type Json, type Store, type Until } from '../../index.js'
-import { sumsOf, type Counts, type Merged, type Named, type Written } from './merged.js'
-import type { Counting } from './wire.js'
+import { bigint, isGossipError, limits, type ChangeView, type Counter, type Json, type Store, type Until } from 'pull-gossip'
+import { sumsOf, type Counts, type Merged, type Named, type Written } from './merged.ts'
+import type { Counting } from './wire.ts'
 
 export type Summary = {
   /** Counters and registers written, elements added and removed, names of which only the end was written. */
@@ -55,8 +55,14 @@ export class Transfer {
     unwritten: []
   }
   private readonly earlier: Earlier
+  private readonly store: Store
+  private readonly counting: Counting
+  private readonly now: number
 
-  constructor(private readonly store: Store, private readonly counting: Counting, private readonly now: number) {
+  constructor(store: Store, counting: Counting, now: number) {
+    this.store = store
+    this.counting = counting
+    this.now = now
     this.earlier = earlierOf(store, counting)
   }
 

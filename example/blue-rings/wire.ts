@@ -5,7 +5,7 @@
  * frame by AMP: a byte `1 << 4 | count`, then that many arguments, each a length of four bytes and `s:` text or `j:` JSON. A ping is
  * the empty text; a frame without arguments, one byte long, is the keepalive of the later transport. Ends and totals are absolute.
  */
-import type { Json } from '../../index.js'
+import type { Json } from 'pull-gossip'
 
 /** What a ring counts in. Nothing on the wire says which: in text, a total of `integer` is of base 36, one of `bigint` of base 10. */
 export type Counting = 'integer' | 'bigint'
@@ -46,8 +46,11 @@ export class Frames {
   private state: 'head' | 'length' | 'body' = 'head'
   private left = 0
   private isFirst = true
+  private readonly messageBytesMax: number
 
-  constructor(private readonly messageBytesMax = 1 << 26) {}
+  constructor(messageBytesMax = 1 << 26) {
+    this.messageBytesMax = messageBytesMax
+  }
 
   /** Whether bytes of an unfinished frame are held. */
   get open(): boolean {

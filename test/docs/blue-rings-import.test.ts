@@ -10,13 +10,18 @@ import { bigint, createStore, link, type Store } from '../../index.js'
 import { createServer } from '../../addons/entries/tcp.js'
 import { doubleline } from '../../lib/protocol/wire/codec.js'
 import { Merged, sumsOf } from '../../example/blue-rings/merged.js'
-import { Transfer, type Summary } from '../../example/blue-rings/transfer.js'
+import type { Summary } from '../../example/blue-rings/transfer.js'
 import type { Counting } from '../../example/blue-rings/wire.js'
 import { Clock } from '../support/clock.js'
+import { runExamplesOnSources } from '../support/examples-on-sources.mjs'
 import { freePort } from '../support/loopback.js'
 import { Program } from '../support/program.js'
 import { storeAt } from '../support/stores.js'
+import { projectWithExamples } from '../support/user-project.js'
 import { ping, keepalive, said, heard, named, counts } from './blue-rings-packets.js'
+
+runExamplesOnSources()
+const { Transfer } = await import('../../example/blue-rings/transfer.js')
 
 /** Several packets, taken in this order. */
 function merged(now: number, ...messages: unknown[]): Merged {
@@ -331,7 +336,7 @@ async function served(t: Test, store: Store): Promise<string> {
   return `127.0.0.1:${server.address()?.port}`
 }
 
-const script = 'example/from-blue-rings.ts'
+const script = `${projectWithExamples('from-blue-rings.ts', 'blue-rings')}/from-blue-rings.ts`
 
 test('the script imports from several hosts, writes nothing on a second run, and later writes only new changes', async (t) => {
   const e = Date.now() + 3_600_000

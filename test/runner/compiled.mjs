@@ -9,6 +9,7 @@ import { SourceMap } from 'node:module'
 import { dirname, join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { build } from 'esbuild'
+import { examplesOnSources } from '../support/examples-on-sources.mjs'
 
 /** What tests start beside themselves. */
 const started = [
@@ -46,10 +47,10 @@ export async function compile(root, place, tests) {
     entryPoints: [...tests, ...started, ...measured(root)],
     chunkNames: 'part-[hash]',
     define: { 'import.meta.url': 'sourceUrl' },
-    plugins: [placed(tape)]
+    plugins: [placed(tape), examplesOnSources]
   })
   // Of errors a test loads a second copy.
-  await build({ ...ours, entryPoints: ['example/from-blue-rings.ts', 'lib/base/errors.ts'], chunkNames: 'example/part-[hash]' })
+  await build({ ...ours, entryPoints: ['lib/base/errors.ts'] })
   return folder
 }
 
