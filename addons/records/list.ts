@@ -46,7 +46,7 @@ export class List implements Finder {
   readonly #watchedFields: string[] = []
   #watchersAdded = 0
 
-  constructor(readonly index: RowIndex, readonly prefix: string, readonly scope: Scope) {
+  constructor(private readonly index: RowIndex, readonly prefix: string, readonly scope: Scope) {
     this.port = index.port
     this.naming = index.naming
     this.scheduler = index.scheduler

@@ -61,7 +61,7 @@ export function records<Fields extends object & { id?: never } = Record<string, 
   const index = indexes[naming.sort] ??= new RowIndex(port, naming, scheduler)
   const list = index.listOf(prefix)
   return list.handles.obtain(store, schema, () => {
-    const editors = schema && (schema['~standard'] as EditorsPart).openEditors?.({ store, list }, schema)
+    const editors = schema && (schema['~standard'] as EditorsPart).openEditors?.(store, index, schema)
     index.sweeper.use(store)
     scheduler.addDue(list)
     return new Records({ store, list, reader: new RowReader(schema, list, editors) }, schema, stamps, warnings)

@@ -64,6 +64,7 @@ function userFolder(): string {
   const config = {
     extends: `${root}tsconfig.json`,
     compilerOptions: {
+      rootDir: folder,
       target: 'esnext',
       lib: ['esnext'],
       module: 'nodenext',

@@ -70,7 +70,7 @@ function placed(tape) {
     name: 'placed',
     setup({ onLoad, onResolve }) {
       onResolve({ filter: /^tape$/ }, () => ({ path: pathToFileURL(tape).href, external: true }))
-      onLoad({ filter: /\.ts$/ }, ({ path }) => {
+      onLoad({ filter: /\.(ts|mjs)$/ }, ({ path }) => {
         return {
           loader: 'ts',
           contents: `const sourceUrl = ${JSON.stringify(pathToFileURL(path).href)};${readFileSync(path, 'utf8')}`

@@ -5,8 +5,8 @@
 import { misuse, shown, wrongOption } from '../../../lib/base/errors.js'
 import { check } from '../../../lib/base/option-rules.js'
 import { isReserved } from '../format.js'
-import type { Identity } from '../port.js'
-import type { Source } from '../rows.js'
+import type { BasicStore, Identity } from '../port.js'
+import type { RowIndex } from '../row-index.js'
 import { checkSchema, isPlainObject, type StandardSchema } from '../schema.js'
 import type { FieldOf } from '../view.js'
 import { Editors, everybody } from './editors.js'
@@ -21,9 +21,9 @@ export type Edited<Fields> = {
   readonly $editedBy: { readonly [Field in keyof Fields]?: Identity }
 }
 
-/** What `records` finds in the `~standard` of a schema with editors. `schema` is the one that `records` was given. */
+/** @internal What `records` finds in the `~standard` of a schema with editors. `schema` is the one that `records` was given. */
 export type EditorsPart = {
-  openEditors?(source: Pick<Source<unknown>, 'store' | 'list'>, schema: StandardSchema): Editors
+  openEditors?(store: BasicStore, index: RowIndex, schema: StandardSchema): Editors
 }
 
 /**
@@ -58,10 +58,10 @@ export function withEditors<Input, Output>(
       throw wrongOption(`the editors of ${shown(field)}`, "'*', or the name of a field that only the author may edit", source)
   }
   const part: EditorsPart = {
-    openEditors({ store, list }, outer) {
-      if (list.port.identity === null)
+    openEditors(store, index, outer) {
+      if (index.port.identity === null)
         throw misuse('withEditors needs a signed store, because everybody may edit every row of any other: pass the plain schema')
-      watchEdits(store, list.index)
+      watchEdits(store, index)
       return new Editors(store, outer, rules)
     }
   }

@@ -1,6 +1,7 @@
 /**
  * Tests rows of a signed store that other people may edit.
  */
+import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
 import test from 'tape'
 import { z } from 'zod'
@@ -197,8 +198,9 @@ test('erases the edits of a row that was deleted while its editor ran without th
 })
 
 test('leaves the code for editors out of a bundle that has none', async (t) => {
+  const resolveDir = fileURLToPath(new URL('.', import.meta.url))
   const hasEditors = (names: string): boolean => {
-    const stdin = { contents: `export { ${names} } from '../../../addons/entries/records.ts'`, resolveDir: import.meta.dirname }
+    const stdin = { contents: `export { ${names} } from '../../../addons/entries/records.ts'`, resolveDir }
     const [bundle] = buildSync({ stdin, bundle: true, format: 'esm', write: false }).outputFiles
     return /\$edit\/|writesByIdentity/.test(bundle?.text ?? '')
   }
