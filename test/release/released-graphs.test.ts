@@ -10,6 +10,7 @@ import { faultsIn, seedsOf, toldOf } from '../sim/seeds.js'
 import { Clock } from '../support/clock.js'
 import { forEachRelease } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'
+import { codeOf } from '../support/thrown.js'
 import { load } from './stored/sample.js'
 import { entries, readGraph, today, writeGraph, writtenGraph, type Package } from './stored/signed.js'
 
@@ -87,6 +88,13 @@ forEachRelease('follow graphs', (project, version) => {
   test(`opens the follows, blocks and strays that ${version} has stored, and ${version} opens them afterwards`, async (t) => {
     const [old, folder] = [await load<Package>(project, ...entries), scratchFolder()]
     await writeGraph(old, folder)
-    for (const one of [today, old]) t.deepEqual(await readGraph(one, folder), writtenGraph)
+    for (const one of [today, old]) t.deepEqual(await readGraph(one, folder, false), writtenGraph)
+  })
+
+  test(`keeps its follows when ${version} refuses a journal in which an unfollow has been erased`, async (t) => {
+    const [old, folder] = [await load<Package>(project, ...entries), scratchFolder()]
+    await writeGraph(today, folder)
+    t.equal(await readGraph(old, folder).then(() => null, codeOf), 'ERR_JOURNAL')
+    t.deepEqual(await readGraph(today, folder), writtenGraph)
   })
 })

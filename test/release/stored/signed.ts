@@ -38,12 +38,12 @@ export const signatures: Sample = {
   }
 }
 
-async function openGraph(from: Package, folder: string) {
+async function openGraph(from: Package, journal: Awaited<ReturnType<Package['openJournal']>>) {
   const graph = from.followGraph()
   const store = from.createStore({
     signed: await from.signed({ keys, follow: graph }),
     net,
-    journal: await from.openJournal(folder)
+    journal
   })
   await graph.ready
   return { graph, store }
@@ -51,7 +51,8 @@ async function openGraph(from: Package, folder: string) {
 
 /** Follows Bob, blocks Eve, and keeps the data of Carl, who is no longer followed. */
 export async function writeGraph(from: Package, folder: string): Promise<null> {
-  const { graph, store } = await openGraph(from, folder)
+  await using journal = await from.openJournal(folder)
+  const { graph, store } = await openGraph(from, journal)
   for (const one of [bob, carl]) graph.follow(one.id)
   graph.block(eve.id)
   const his = from.createStore({ signed: await from.signed({ keys: carl.keys, follow: [] }), net })
@@ -65,11 +66,12 @@ export async function writeGraph(from: Package, folder: string): Promise<null> {
   return null
 }
 
-/** Returns what is left of `writeGraph`, and rewrites the journal. */
-export async function readGraph(from: Package, folder: string): Promise<Record<string, unknown>> {
-  const { graph, store } = await openGraph(from, folder)
+/** Returns what is left of `writeGraph`. With `compacts`, it compacts the sets and rewrites the journal. */
+export async function readGraph(from: Package, folder: string, compacts = true): Promise<Record<string, unknown>> {
+  await using journal = await from.openJournal(folder)
+  const { graph, store } = await openGraph(from, journal)
   const found = { bob: graph.value.get(bob.id), eve: graph.value.get(eve.id), isCarlStray: graph.strays().has(carl.id) }
-  await store.compact()
+  if (compacts) await store.compact()
   await store.close()
   return found
 }
