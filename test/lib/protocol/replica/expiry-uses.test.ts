@@ -467,3 +467,35 @@ test('brings no ended use back when it deletes a counter whose next use has not 
   t.deepEqual([valuesOf(hub), cellsOf(hub)], [[0], [1]])
   t.end()
 })
+
+test('keeps all counts of a host that gets an earlier total of its own back, and counts again', (t) => {
+  const net = new Net()
+  const [host, early, late] = [net.start('host'), net.start('early'), net.start('late')]
+  // A host that is cut off from all would keep its counts.
+  net.dial(host, net.start('other'))
+  const [cutEarly, cutLate] = [net.dial(early, host), net.dial(late, host)]
+  net.count(host, 3)
+  cutEarly()
+  net.count(host, 1_000)
+  cutLate()
+  for (let i = 0; i < 5; i += 1) {
+    net.count(early, 1)
+    net.keepAlive(late, 1)
+  }
+  net.dial(early, host)
+  net.count(host, 1)
+  net.dial(late, host)
+  t.deepEqual([host, early, late].map((store) => store.counter('n').value), [1_014, 1_014, 1_014])
+  t.end()
+})
+
+test('extends a counter when a peer whose clock is ahead has begun a later use', (t) => {
+  const net = new Net()
+  const [host, fast] = [net.start('host'), net.start('fast', { now: () => net.clock.date() + 50 * second })]
+  for (const store of [host, fast]) store.counter('n').increment(1, { expire: store.now() + 30 * second })
+  net.dial(fast, host)
+  host.counter('n').extend(host.now() + 60 * second)
+  net.clock.run(55 * second)
+  t.deepEqual([host, fast].map((store) => store.counter('n').value), [2, 0])
+  t.end()
+})
