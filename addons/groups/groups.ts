@@ -332,7 +332,7 @@ export class Groups<S extends Schema = Schema> extends Emitter<GroupsEvents> {
     const { active, context: { catalog, given } } = tab
     const conditionOf = tab.conditions()
     const groups = catalog.value.isErasing ? [] : catalog.value.groups
-    const rows = groups.map((group) => listed(group, given.linkBase, conditionOf(group)))
+    const rows = groups.map((group) => listed(group, given.linkBase, conditionOf(group), active?.sent.hasUnsent(group) ?? false))
     const unsaved = rows.filter(({ state }) => state !== 'saved' && state !== 'gone')
     const connected = active !== null && active.pub.connection !== null
     const error = active?.pub.failure ?? active?.pub.dialler?.stall ?? unsaved.find((row) => row.error !== null)?.error ?? null

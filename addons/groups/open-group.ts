@@ -31,6 +31,8 @@ export async function openStore(tab: Tab, removal: GroupRemoval, id: string): Pr
     const store = await opening.catch((error: unknown) => (isCurrent() ? Promise.reject(error) : null))
     // A move has paused the room only if it was loaded at the call.
     if (tab.isRecording(id)) await tab.context.until(() => !tab.isRecording(id))
+    // A loaded room may show a write that its receipt has missed in a crash.
+    tab.context.reviewSoon()
     if (store !== null && isCurrent()) return store
   }
 }

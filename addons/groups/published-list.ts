@@ -5,7 +5,7 @@ import type { Subscribe } from '../../lib/base/abort.js'
 import { GossipError, type SessionError } from '../../lib/base/errors.js'
 import { frozen } from '../../lib/base/json.js'
 import { Published } from '../common/published.js'
-import type { Gone, GroupRow } from './group-row.js'
+import { isMoving, type Gone, type GroupRow } from './group-row.js'
 import { linkOf } from './invitation.js'
 
 /**
@@ -32,6 +32,10 @@ export type ListedGroup = {
   readonly error: SessionError | null
   /** Whether the pub lets this user move, renew and end the group. */
   readonly isOwner: boolean
+  /** Whether this device has writes that the pub has not confirmed. It is known offline too, a moment after the start. */
+  readonly hasUnsent: boolean
+  /** Whether this device's `move` or `renew` is unfinished, also after a restart. Send the `link` once this is false. */
+  readonly isMoving: boolean
 }
 
 export type Condition = Pick<ListedGroup, 'state' | 'error'>
@@ -62,9 +66,16 @@ export class PublishedByContent<Value> extends Published<Value> {
   }
 }
 
-export function listed(group: GroupRow, linkBase: string | undefined, condition: Condition): ListedGroup {
+export function listed(
+  group: GroupRow,
+  linkBase: string | undefined,
+  { state, error }: Condition,
+  hasUnsent: boolean
+): ListedGroup {
   const { id, ticket, isOwner } = group
-  return { id, link: linkOf(linkBase, group), ticket, ...condition, isOwner }
+  // The upload of a new room that is full or gone never ends.
+  const isStopped = state === 'full' || state === 'gone'
+  return { id, link: linkOf(linkBase, group), ticket, state, error, isOwner, hasUnsent, isMoving: isMoving(group) && !isStopped }
 }
 
 const whyGone: Readonly<Record<Gone, [problem: string, remedy: string]>> = {

@@ -19,7 +19,7 @@
  * | `RoomsPeer.isEqual` | both | the same changes, in all rooms | this stream | a journal's collection |
  * | `isCovered` (`SiblingJournals.coverage`) | here | all that the device's other journals have | the tabs' links | `saved`, moves, `copy` |
  * | `isUploaded` (`ActiveTab`) | the pub | a new room as it was after the move | this stream | the old room's release |
- * | `isRecorded` | the pub | this device's writes | the receipts on the disk | `saved`, `isSent` |
+ * | `isRecorded` | the pub | this device's writes | the receipts on the disk | `saved`, `hasUnsent`, `isSent` |
  * | `isSent` | the pub | all data that is here | this stream, with the receipts for later writes | `leave`, `erase` |
  */
 import { reportable } from '../../../lib/base/errors.js'
@@ -71,6 +71,12 @@ export class SentWrites {
     return this.#receipts.confirm(group, measure.written)
   }
 
+  /** Whether the pub is known to lack a part of a group. A room that is not measured yet is neither this, nor recorded. */
+  hasUnsent(group: GroupRow): boolean {
+    const isKnown = this.#receipts.isRead && this.#measures.has(group.room)
+    return group.isLacking ?? (isKnown && !this.isRecorded(group))
+  }
+
   /** Whether this journal has no data of a group. Call `examine` first. */
   private isEmpty({ room }: GroupRow): boolean {
     return this.#measures.get(room)?.isEmpty ?? false
@@ -111,10 +117,10 @@ export class SentWrites {
     for (const { id, room, isLacking } of this.#groups) {
       if (isLacking) this.#endedLacking.delete(room)
       if (!this.#measures.has(room)) this.#measureIfLoaded(room)
+      if (!this.#measures.has(room) && !receipts.of(room)?.isComplete) jobs.start(`measure ${room}`, id, () => this.#load(room))
       if (!survey.isDelivered(room)) continue
       this.#endedLacking.delete(room)
       this.#deliveredOn.set(room, this.pub.connection)
-      if (!this.#measures.has(room) && !receipts.of(room)?.isComplete) jobs.start(`measure ${room}`, id, () => this.#load(room))
     }
     const lacks = this.#dueLacks(survey)
     const due = this.#dueReceipts(survey)

@@ -109,6 +109,8 @@ story("keeps the next user's group when a slow tab goes on with a logout that an
   const id = await next.groups.create()
   await next.add(id, 'unsent')
   await erasing
+  // The slow tab may have driven this one to a second journal, which is empty until it has collected the first.
+  await world.sleep(1_000)
   assert.deepEqual(await next.items(id), ['unsent'])
 })
 

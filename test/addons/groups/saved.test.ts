@@ -41,6 +41,51 @@ function writeExpiring(world: World, tab: SimTab, id: string, name: string): Pro
   return tab.use(id, (store) => store.register(name, { expire: world.clock.date() + 180_000 }).write(tab.thread.now()))
 }
 
+story('lists unsent writes when the device is offline, also after a crash, until the pub has them', async (world) => {
+  const { ann, id } = await world.family()
+  const idle = await restartOffline(ann)
+  await world.sleep(1_000)
+  assert.equal(idle.row(id).hasUnsent, false)
+  await idle.add(id, 'tea')
+  await world.sleep(1_000)
+  assert.equal(idle.row(id).hasUnsent, true)
+  const next = await restartOffline(idle)
+  await world.sleep(1_000)
+  assert.equal(next.row(id).hasUnsent, true)
+  next.profile.setOnline(true)
+  await next.groups.ready(id)
+  assert.equal(next.row(id).hasUnsent, false)
+})
+
+story('lists unsent writes only for the member whose writes a renewal has left behind', async (world) => {
+  const { ann, id, link } = await world.family()
+  const [bob, cem] = [await world.member('bob', link), await world.member('cem', link)]
+  await cem.add(id, 'jam')
+  await cem.groups.ready(id)
+  bob.profile.setOnline(false)
+  await bob.add(id, 'tea')
+  await ann.groups.renew(id)
+  bob.profile.setOnline(true)
+  await world.sleep(15_000)
+  const rows = [ann, bob, cem].map((tab) => [tab.row(id).state, tab.row(id).hasUnsent])
+  assert.deepEqual(rows, [['gone', false], ['gone', true], ['gone', false]])
+})
+
+for (const call of ['move', 'renew'] as const) {
+  story(`lists a group as moving when its ${call} waits offline through a restart`, async (world) => {
+    const { ann, id } = await world.family()
+    ann.profile.setOnline(false)
+    await world.sleep(1_000)
+    assert.equal(ann.row(id).isMoving, false)
+    await assert.rejects(ann.groups[call](id, { timeoutMs: 1_000 }), { code: 'ERR_TIMEOUT' })
+    const next = await restartOffline(ann)
+    assert.equal(next.row(id).isMoving, true)
+    next.profile.setOnline(true)
+    await world.sleep(15_000)
+    assert.deepEqual(next.groups.list.value.filter(({ isMoving }) => isMoving), [])
+  })
+}
+
 story("keeps a reader's copy when the pub has lost the group, until the pub is whole again", async (world) => {
   const { ann, id, link } = await world.family()
   const first = await world.member('bob', link)
