@@ -14,8 +14,10 @@ export function Group({ groups, group, percent, store, user, show, newLink }) {
     <main className="group">
       <h2>{textOf(title ?? 'Waiting for the group…')}</h2>
       <Notice groups={groups} group={group} percent={percent} show={show} newLink={newLink} />
-      <Todos store={store} state={group.state} />
-      <Chat groups={groups} store={store} user={user} group={group} />
+      <div className="pair">
+        <Todos store={store} group={group} />
+        <Chat groups={groups} store={store} user={user} group={group} />
+      </div>
       <Members groups={groups} group={group} newLink={newLink} />
       <Pub groups={groups} ticket={group.ticket} />
     </main>

@@ -2,17 +2,14 @@
  * Gives a group a new link, shows the progress, and then asks the owner to send the link.
  */
 import { useValue } from 'pull-gossip/react'
-import { useEffect, useReducer, useState } from 'react'
-import { ask, Invitation, tell } from './widgets.jsx'
+import { useEffect, useReducer } from 'react'
+import { ask, forever, Invitation, tell, Waiting } from './widgets.jsx'
 
-/** The work would go on after a timeout, so the page waits as long as it can. */
-const timeoutMs = 2 ** 31 - 1
 const whatIsFreed = 'This frees the space of what was deleted. The list and the chat stay, so clear a long chat first.'
 
 /** Returns a function for each reason to make a new link, and the notice to render. */
 export function useNewLink(groups, show) {
   const all = useValue(groups.list)
-  const [running, setRunning] = useState(0)
   // The work outlasts a reload, and another tab may finish it. So the page compares with the stored tickets from before.
   const before = localStorage.getItem('tickets')
   const [, redraw] = useReducer((count) => count + 1, 0)
@@ -32,27 +29,24 @@ export function useNewLink(groups, show) {
   async function relink(title, text, replace) {
     if (!await ask(title, `${text} The old link stops working.`, 'Make a new link')) return
     remember(groups.list.value.map(({ ticket }) => ticket).join())
-    setRunning((count) => count + 1)
     await replace().catch(tell)
-    setRunning((count) => count - 1)
   }
 
   return {
-    move: (id) => relink('Remove a member?', 'Only those who get the new link stay.', () => groups.move(id, { timeoutMs })),
-    renew: (id) => relink('Free space?', whatIsFreed, () => groups.renew(id, { timeoutMs, discard: true })),
+    move: (id) => relink('Remove a member?', 'Only those who get the new link stay.', () => groups.move(id, forever)),
+    renew: (id) => relink('Free space?', whatIsFreed, () => groups.renew(id, { ...forever, discard: true })),
     /** Call it for a group that was just created, whose link replaces none. */
     skip,
-    notice: running > 0 ? <Waiting /> : fresh && <Ready link={fresh.link} onDone={() => (next ? skip(fresh.id) : remember(''))} />
+    notice: all.some(({ isMoving }) => isMoving)
+      ? <Moving />
+      : fresh && <Ready link={fresh.link} onDone={() => (next ? skip(fresh.id) : remember(''))} />
   }
 }
 
-const Waiting = () => (
-  <div role="alert" className="toast card">
-    <p>
-      <b>Making a new link…</b> Until the pub has answered, what you write stays on this device.
-    </p>
-    <progress />
-  </div>
+const Moving = () => (
+  <Waiting title="Making a new link…">
+    Until the pub has answered, the old link still works, and what you write stays on this device.
+  </Waiting>
 )
 
 const Ready = ({ link, onDone }) => (

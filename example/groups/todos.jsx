@@ -7,7 +7,7 @@ import { useState } from 'react'
 import { OldItems } from './upgrade-rows.jsx'
 import { attempt, DeleteButton, Form, textOf } from './widgets.jsx'
 
-export function Todos({ store, state }) {
+export function Todos({ store, group: { id, state } }) {
   const todos = records(store, 'todo/')
   const rows = useValue(todos)
   return (
@@ -18,7 +18,7 @@ export function Todos({ store, state }) {
           <OldItems store={store} todos={todos} state={state} />
           {rows.map((row, index) => <Todo key={row.id} todos={todos} rows={rows} index={index} />)}
         </ul>
-        <Form label="New item" button="Add" onText={(title) => todos.insert({ title, done: false })} />
+        <Form label="New item" scope={id} button="Add" onText={(title) => todos.insert({ title, done: false })} />
       </fieldset>
     </section>
   )
@@ -27,7 +27,7 @@ export function Todos({ store, state }) {
 function Todo({ todos, rows, index }) {
   const { id, done } = rows[index]
   const title = textOf(rows[index].title)
-  // While the field has the focus, it shows only what this user types. Otherwise two people's keystrokes would mix.
+  // From the first keystroke until Enter, the field shows only this user's text. Otherwise two people's keystrokes would mix.
   const [draft, setDraft] = useState(null)
   const update = (fields) => attempt(() => todos.update(id, fields))
   const moveBefore = (row) => attempt(() => todos.move(id, { before: row?.id }))
@@ -44,13 +44,16 @@ function Todo({ todos, rows, index }) {
         dir="auto"
         rows={1}
         value={draft ?? title}
-        onFocus={() => setDraft(title)}
         onBlur={() => setDraft(null)}
         onChange={({ target }) => {
           setDraft(target.value)
           update({ title: target.value })
         }}
-        onKeyDown={(event) => event.key === 'Enter' && event.preventDefault()}
+        onKeyDown={(event) => {
+          if (event.key !== 'Enter') return
+          event.preventDefault()
+          setDraft(null)
+        }}
       />
       <button aria-label={`Move up ${title}`} aria-disabled={index === 0} onClick={() => moveBefore(rows[index - 1] ?? rows[0])}>
         ↑
@@ -63,6 +66,11 @@ function Todo({ todos, rows, index }) {
         ↓
       </button>
       <DeleteButton title={title} onDelete={() => todos.delete(id)} />
+      {draft !== null && draft !== title && (
+        <p role="alert">
+          The others see: <bdi>{title}</bdi>
+        </p>
+      )}
     </li>
   )
 }

@@ -10,25 +10,44 @@ addEventListener('click', (event) => {
   event.stopPropagation()
 }, { capture: true })
 
-/** Passes the entered text to `onText`. If that fails, the text is put back. */
-export function Form({ label, button, onText, ...field }) {
+/** Passes the entered text to `onText`. If that fails, the text is put back. The tab keeps a draft for each `scope`. */
+export function Form({ label, scope = '', button, onText, ...field }) {
+  const [draft, setDraft] = useStored(`draft ${label} ${scope}`, sessionStorage)
   async function submit(event) {
     event.preventDefault()
-    const input = event.target.elements.text
-    const text = input.value.trim().normalize()
-    input.value = ''
+    const text = event.target.elements.text.value.trim().normalize()
+    setDraft('')
     try {
       if (text !== '') await onText(text)
     } catch (error) {
-      input.value = text
       tell(error)
+      setDraft(text)
     }
   }
   return (
     <form className="row" onSubmit={submit}>
-      <input name="text" aria-label={label} placeholder={label} autoComplete="off" {...field} />
+      <input
+        name="text"
+        aria-label={label}
+        placeholder={label}
+        autoComplete="off"
+        value={draft ?? ''}
+        onChange={({ target }) => setDraft(target.value)}
+        {...field}
+      />
       <button className="primary">{button}</button>
     </form>
+  )
+}
+
+export function Waiting({ title, children }) {
+  return (
+    <div role="alert" className="toast card">
+      <p>
+        <b>{title}</b> {children}
+      </p>
+      <progress />
+    </div>
   )
 }
 
@@ -52,14 +71,18 @@ export function Invitation({ link }) {
   )
 }
 
-export function useStored(key) {
-  const [value, setValue] = useState(() => localStorage.getItem(key))
+/** Like `useState`, for a text that outlasts a reload. */
+export function useStored(key, storage = localStorage) {
+  const [value, setValue] = useState(() => storage.getItem(key))
   const store = (next) => {
-    localStorage.setItem(key, next)
     setValue(next)
+    storage.setItem(key, next)
   }
   return [value, store]
 }
+
+/** The options of a call that waits for the pub as long as it can. */
+export const forever = { timeoutMs: 2 ** 31 - 1 }
 
 export async function askPub(method, path, ticket) {
   const response = await fetch(path, { method, headers: { ticket }, signal: AbortSignal.timeout(10_000) }).catch(() => null)

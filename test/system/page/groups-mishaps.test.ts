@@ -1,7 +1,7 @@
 /**
  * Tests example/groups in a headless Chromium with hasty members, a pub that stops or freezes, and a shared device.
  */
-import type { Page } from 'playwright-core'
+import type { Locator, Page } from 'playwright-core'
 import test, { type Test } from 'tape'
 import { writesEnd } from '../../support/chromium.js'
 import { until } from '../../support/deadline.js'
@@ -79,10 +79,111 @@ test("keeps one person's text when two type in the same item", { skip }, async (
     await page.keyboard.type(keys)
     await other.getByRole('checkbox', { name: await item(page).inputValue(), exact: true }).waitFor()
   }
+  t.equal(await item(ann).inputValue(), 'Map and compass')
+  await says(ann, 'The others see: Map a of Norway')
+  t.ok(await pictures(ann, 'groups-two-typists'), 'the page fits 360 px')
   for (const page of [ann, bob]) {
     await item(page).blur()
-    t.equal(await item(page).inputValue(), 'Map of Norway')
+    t.equal(await item(page).inputValue(), 'Map a of Norway')
   }
+})
+
+test("shows another member's edit, and types on from it, when the user has pressed Enter in an item", { skip }, async (t) => {
+  const [ann, bob] = await pair(t, (await startExample(t, 'groups')).url)
+  await enter(ann, 'Item 1', 'Maps')
+  await lists(bob, 'Maps')
+  await enter(bob, 'Item 1', 'Maps of Norway')
+  await ann.getByRole('checkbox', { name: 'Maps of Norway' }).waitFor()
+  await ann.keyboard.type('!')
+  t.equal(await ann.getByRole('textbox', { name: 'Item 1' }).inputValue(), 'Maps of Norway!')
+})
+
+/** Whether all of an element is on the screen. */
+async function isInView(target: Locator): Promise<boolean> {
+  const { y = -1, height = 0 } = await target.boundingBox() ?? {}
+  return y >= 0 && y + height <= (target.page().viewportSize()?.height ?? 0)
+}
+
+test('says on a phone that changes are not saved when the pub is stopped, also after a reload', { skip }, async (t) => {
+  const first = await startExample(t, 'groups')
+  const [ann, bob] = await pair(t, first.url)
+  for (const page of [ann, bob]) await page.evaluate('navigator.serviceWorker.ready')
+  await ann.setViewportSize({ width: 360, height: 640 })
+  expectOutage(ann, bob)
+  await first.stop()
+  await enter(ann, 'Message', 'Back at six')
+  await writesEnd(ann)
+  for (const page of [ann, bob]) await page.reload()
+  await says(ann, 'not saved')
+  await ann.getByRole('button', { name: 'Leave' }).scrollIntoViewIfNeeded()
+  t.ok(await isInView(ann.getByRole('status')), 'also at the end of the page')
+  t.ok(await pictures(ann, 'groups-unsent'), 'the page fits 360 px')
+  await lists(bob, 'Map')
+  t.equal(await bob.getByRole('status').textContent(), 'Offline', 'a member who has only read has nothing to save')
+  await startExample(t, 'groups', new URL(first.url).port)
+  await ann.evaluate(`dispatchEvent(new Event('online'))`)
+  await says(ann, 'In sync')
+})
+
+test('tells a member in the new group when freeing space has left their offline writes behind', { skip }, async (t) => {
+  const [ann, bob] = await pair(t, (await startExample(t, 'groups')).url)
+  await bob.evaluate('navigator.serviceWorker.ready')
+  expectOutage(bob)
+  await bob.context().setOffline(true)
+  await bob.reload()
+  await enter(bob, 'New item', 'Tent')
+  await press(ann, 'Free space')
+  await press(ann, 'Make a new link')
+  await press(ann, 'OK')
+  await bob.context().setOffline(false)
+  await bob.goto(await linkOf(ann))
+  await lists(bob, 'Map')
+  await says(bob, 'Your last changes may be missing')
+  t.ok(await pictures(bob, 'groups-left-behind'), 'the page fits 360 px')
+  await press(bob, 'Show the old group')
+  await lists(bob, 'Map', 'Tent')
+  t.equal(await ann.getByRole('alert').count(), 0, 'the owner has lost nothing')
+})
+
+test('keeps the chat in view when the list is long, and tells two people of one name apart', { skip }, async (t) => {
+  const [ann, bob] = await pair(t, (await startExample(t, 'groups')).url)
+  const other = await join(t, 'Ann', await linkOf(ann))
+  await enter(other, 'Message', 'I do')
+  await says(ann, 'I do')
+  t.deepEqual(await ann.locator('.own bdi').allTextContents(), [hello])
+  await says(bob, 'I do')
+  const authors = await bob.getByRole('log').locator('b').allTextContents()
+  t.equal(new Set(authors).size, 2)
+  for (const author of authors) await bob.getByRole('list', { name: 'Online' }).getByText(author).waitFor()
+  await ann.getByRole('list', { name: 'Online' }).getByText('Ann').waitFor()
+
+  await ann.setViewportSize({ width: 1240, height: 720 })
+  for (let i = 0; i < 18; i += 1) await enter(ann, 'New item', `Thing ${i}`)
+  for (const name of ['Item 1', 'New item']) {
+    await ann.evaluate(`document.querySelector('[aria-label="${name}"]').scrollIntoView({ block: 'end' })`)
+    t.ok(await isInView(ann.getByRole('log')), `the chat is in view beside "${name}"`)
+  }
+  t.ok(await pictures(ann, 'groups-long-list'), 'the page fits 360 px')
+})
+
+test("keeps each group's drafts through a reload, until they are sent or the user logs out", { skip }, async (t) => {
+  const ann = await opened(t, (await startExample(t, 'groups')).url)
+  const message = ann.getByRole('textbox', { name: 'Message' })
+  await enter(ann, 'Your name', 'Ann')
+  await create(ann, 'Chess')
+  await enter(ann, 'New item', 'Clock')
+  await message.fill('Shall we')
+  await create(ann, 'Choir')
+  t.equal(await message.inputValue(), '')
+  await ann.reload()
+  await press(ann, 'Chess')
+  await lists(ann, 'Clock')
+  t.equal(await message.inputValue(), 'Shall we')
+  t.equal(await ann.getByRole('textbox', { name: 'New item' }).inputValue(), '')
+  await press(ann, 'Log out')
+  await confirm(ann, 'Log out')
+  await says(ann, 'Welcome')
+  t.equal(await ann.evaluate('sessionStorage.length'), 0)
 })
 
 test('keeps the chat when the owner frees space while the pub is stopped', { skip }, async (t) => {
@@ -126,6 +227,7 @@ for (const isReloaded of [false, true]) {
     else await ann.clock.fastForward(45_000)
     await lists(ann, 'Map')
     t.equal(await ann.getByRole('dialog').count(), 0, 'the page reports neither a failure nor a success')
+    await says(ann, 'Making a new link')
     if (!isReloaded) t.ok(await pictures(ann, 'groups-relinking'), 'the page fits 360 px')
     resume()
     await ann.evaluate(`dispatchEvent(new Event('online'))`)
@@ -151,6 +253,7 @@ test('keeps a later message from a member who is removed offline, also through a
   await writesEnd(ann)
   await ann.reload()
   await says(ann, 'new door code 4711')
+  await says(ann, 'Making a new link')
   await ann.context().setOffline(false)
   await says(ann, 'Send it to all who stay')
   await says(bob, 'You are no longer a member')
@@ -268,7 +371,7 @@ test('tells a removed member, takes their dot away, and offers the removal only 
   t.ok(await pictures(ann, 'groups-owner'), 'the page fits 360 px')
 })
 
-test('says in plain words that a link cannot be opened when the pub is frozen', { skip }, async (t) => {
+test('says that an invitation waits when the pub is away, and joins however late the pub is back', { skip }, async (t) => {
   const { url, freeze } = await startExample(t, 'groups')
   const [ann, bob] = await pair(t, url)
   const link = await linkOf(bob)
@@ -277,11 +380,14 @@ test('says in plain words that a link cannot be opened when the pub is frozen', 
   const other = await linkOf(bob)
   t.notEqual(other, link)
   expectOutage(ann, bob)
-  freeze()
+  const resume = freeze()
   await ann.goto(other)
-  await until('the page gave up', async () => {
-    await ann.clock.fastForward(31_000)
-    return await ann.getByRole('dialog').count() > 0
-  })
-  t.match(await ann.getByRole('dialog').innerText(), /The pub does not answer\. Try again/)
+  await says(ann, 'Opening the invitation')
+  await ann.clock.fastForward(120_000)
+  t.ok(await pictures(ann, 'groups-joining'), 'the page fits 360 px')
+  resume()
+  await ann.evaluate(`dispatchEvent(new Event('online'))`)
+  await ann.getByRole('heading', { name: 'Chess club' }).waitFor()
+  t.equal(await ann.getByRole('dialog').count(), 0)
+  await ann.getByRole('alert').waitFor({ state: 'detached' })
 })

@@ -271,7 +271,7 @@ test('warns when deleted items fill a group, and goes on after a renewal', { ski
   await press(ann, 'OK')
   await ann.getByRole('alert').waitFor({ state: 'detached' })
   await bob.goto(await linkOf(ann))
-  await bob.getByRole('alert').waitFor({ state: 'detached' })
+  await bob.getByText(/This group is/).waitFor({ state: 'detached' })
   await enter(bob, 'New item', news)
   await ann.getByRole('checkbox', { name: news }).waitFor()
   await bob.getByRole('checkbox', { name: milk }).waitFor()
