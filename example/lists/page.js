@@ -50,7 +50,10 @@ function rowOf(id) {
   const [done, text, button] = ['input', 'input', 'button'].map((tag) => row.appendChild(document.createElement(tag)))
   done.type = 'checkbox'
   done.onchange = () => change(fieldOf(id, 'done'), done.checked)
-  text.onchange = () => change(fieldOf(id, 'text'), text.value)
+  text.onchange = () => {
+    text.defaultValue = text.value
+    change(fieldOf(id, 'text'), text.value)
+  }
   text.onblur = () => showFields(id)
   button.textContent = 'Remove'
   button.onclick = ({ detail }) => {
@@ -68,8 +71,10 @@ function showFields(id) {
   const [done, text] = rows.get(id)?.children ?? []
   if (text === undefined) return
   done.checked = fieldOf(id, 'done').value ?? false
-  // Do not replace text while the user types.
-  if (document.activeElement !== text) text.value = fieldOf(id, 'text').value ?? ''
+  // Do not replace what the user has typed, and not entered yet.
+  if (text.value !== text.defaultValue) return
+  text.value = fieldOf(id, 'text').value ?? ''
+  text.defaultValue = text.value
 }
 function showItems() {
   const ids = items.values().sort()

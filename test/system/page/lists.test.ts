@@ -111,9 +111,20 @@ test('removes one item at a double click, and shows an edit that came while its 
   await bob.fill(first, 'Map of Norway')
   await bob.press(first, 'Enter')
   await add(bob, 'Tea')
-  await shows(ann, 'Map,Rope,Tea')
-  await ann.focus('form input')
   await shows(ann, 'Map of Norway,Rope,Tea')
+
+  await ann.fill(first, 'Maps')
+  await ann.press(first, 'Enter')
+  await shows(bob, 'Maps,Rope,Tea')
+  await bob.fill(first, 'Maps of Sweden')
+  await bob.press(first, 'Enter')
+  await shows(ann, 'Maps of Sweden,Rope,Tea')
+  t.pass('a field that still has the focus after Enter shows the edit of another user')
+
+  await ann.keyboard.type('!')
+  await bob.check('li input')
+  await shows(ann, 'x Maps of Sweden!,Rope,Tea')
+  t.pass('what the user is typing stays')
 })
 
 test('keeps its server running when a visitor asks for odd paths', async (t) => {
