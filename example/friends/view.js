@@ -17,6 +17,9 @@ const button = (label, onclick, properties) => element('button', { key: label, o
 /** A post's text arrives a moment after its row. */
 const hasContent = (post) => post !== undefined && (post.text !== '' || post.photos?.length > 0)
 
+/** The ID of the first post of a post's thread. */
+const threadOf = ({ id, parent }) => parent ?? id
+
 function textPart({ text, tag, url }) {
   if (url !== undefined) return element('a', { href: url, target: '_blank', rel: 'noreferrer' }, text)
   return tag === undefined ? text : link({ tag }, {}, text)
@@ -31,12 +34,13 @@ export class View {
   /**
    * `actions` has what the buttons do. The demo has no `club`.
    *
-   * @param {{ app: App, club?: Club, graph: unknown, read: Function, actions: any, news: any }} parts
+   * @param {{ app: App, club?: Club, graph: unknown, read: Function, actions: any, news: any, notes: any }} parts
    */
-  constructor({ app, graph, read, actions, news, club }) {
+  constructor({ app, graph, read, actions, news, notes, club }) {
     this.app = app
     this.read = read
     this.actions = actions
+    this.notes = notes
     this.club = club
     this.distances = read(graph)
     this.news = news.postsIn(app, read).filter(hasContent)
@@ -62,10 +66,8 @@ export class View {
     const { posts } = this.app
     if (news !== undefined) return this.#newThreads(count)
     if (thread !== undefined) {
-      const root = this.read(posts.row(thread))
-      const shown = root === undefined ? this.read(posts.where('parent', thread).newest(count)).toReversed() : [root]
-      const items = shown.filter(hasContent).map((post) => this.#thread(post, count))
-      return { title: 'Thread', items, hasMore: this.read(posts.where('parent', thread).count) > count }
+      const hasMore = this.read(posts.where('parent', thread).count) > count
+      return { title: 'Thread', items: this.#thread(thread, count), hasMore }
     }
     if (tag !== undefined) return this.#list(`#${tag}`, this.read(posts.where('tags', tag).newest(count + 1)), count)
     if (by !== undefined) {
@@ -106,8 +108,8 @@ export class View {
   /** The threads with new posts. Those in which somebody has answered this person come first. */
   #newThreads(count) {
     const posts = this.news.toSorted((a, b) => Number(this.#isAnswer(b)) - Number(this.#isAnswer(a)))
-    const roots = [...new Set(posts.map((post) => (post.parent && this.app.posts.get(post.parent)) || post))]
-    const items = roots.slice(0, count).map((post) => this.#thread(post, count))
+    const roots = [...new Set(posts.map(threadOf))]
+    const items = roots.slice(0, count).flatMap((id) => this.#thread(id, count))
     return { title: 'New since your last visit', items, hasMore: roots.length > count }
   }
 
@@ -119,25 +121,28 @@ export class View {
     return latest.filter(({ parent }) => parent !== undefined && this.read(posts.row(parent)) === undefined)
   }
 
+  /** Shows each of the posts in its thread, so that an answer to it shows too. */
   #list(title, posts, count) {
-    const items = posts.slice(0, count).filter(hasContent).map((post) => this.#thread(post, repliesShown))
+    const threads = Map.groupBy(posts.slice(0, count), threadOf)
+    const items = [...threads].flatMap(([id, wanted]) => this.#thread(id, repliesShown, wanted))
     return { title, items, hasMore: posts.length > count }
   }
 
-  #thread(post, count) {
-    const replies = this.app.posts.where('parent', post.id)
+  /** A post with its `count` newest replies, and the `wanted` ones. The list is empty if none of them is here. */
+  #thread(id, count, wanted = []) {
+    const root = this.read(this.app.posts.row(id))
+    const replies = this.app.posts.where('parent', id)
     const total = this.read(replies.count)
-    const items = this.read(replies.newest(count)).filter(hasContent).reverse().map((reply) => this.#post(reply))
-    const isOrphan = post.parent !== undefined && this.read(this.app.posts.row(post.parent)) === undefined
-    const origin = isOrphan ? 'A reply to a post that is not here' : 'A reply in this thread'
-    return element(
-      'li',
-      { key: post.id, className: 'card' },
-      post.parent !== undefined && link({ thread: post.parent }, { key: 'parent', className: 'more' }, origin),
-      this.#post(post),
-      total > count && link({ thread: post.id }, { className: 'more' }, `Show all ${total} replies`),
-      items.length > 0 && element('div', { className: 'replies' }, ...items)
-    )
+    const newest = this.read(replies.newest(count))
+    const older = wanted.filter((post) => post.id !== id && !newest.some((one) => one.id === post.id))
+    const shown = [...newest, ...older]
+    const items = shown.filter(hasContent).reverse().map((reply) => this.#post(reply))
+    const more = total > shown.length && link({ thread: id }, { className: 'more' }, `Show all ${total} replies`)
+    const card = (...children) => [element('li', { key: id, className: 'card' }, ...children)]
+    if (hasContent(root))
+      return card(this.#post(root), more, items.length > 0 && element('div', { className: 'replies' }, ...items))
+    if (items.length === 0) return []
+    return card(element('small', { className: 'more' }, 'A reply to a post that is not here'), more, ...items)
   }
 
   #post(post) {
@@ -216,8 +221,12 @@ export class View {
     return link({ by: identity }, { className: 'name', title: identity, dir: 'auto' }, this.#nameOf(identity))
   }
 
+  #blockedName(identity) {
+    return this.distances.get(identity) === -1 ? this.notes.get(`blocked ${identity}`) : null
+  }
+
   #nameOf(identity) {
-    const name = this.read(this.app.nameOf(identity)) ?? ''
+    const name = this.read(this.app.nameOf(identity)) ?? this.#blockedName(identity) ?? ''
     return name.trim().slice(0, 40) || identity.slice(0, 9)
   }
 }

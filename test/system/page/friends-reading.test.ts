@@ -6,7 +6,7 @@ import test, { type Test } from 'tape'
 import { holds, skip } from '../../support/chromium.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { startExample } from './example.js'
-import { answer, join, landscape, post, press, pressAt, says, shows } from './friends.js'
+import { answer, identityOf, join, landscape, post, press, pressAt, says, shows } from './friends.js'
 import { doubleClick, picture } from './opened.js'
 
 async function club(t: Test): Promise<(name: string) => Promise<Page>> {
@@ -55,6 +55,90 @@ test('returns to the same place in the feed when the user goes back from a profi
     await holds(ann, `document.querySelector('#title').textContent === 'Feed'`)
     t.deepEqual(await author.boundingBox(), place)
   }
+})
+
+test('begins at the top when the user follows the link to new replies a second time', { skip }, async (t) => {
+  const member = await club(t)
+  const [ann, bob] = [await member('Ann'), await member('Bob')]
+  await post(ann, 'Who has a tent?')
+  for (const text of ['I have', 'Mine too']) await answer(bob, 'Who has a tent?', 'Reply', `${text}\n`.repeat(20))
+  const news = ann.getByRole('link', { name: '2 new replies to you' })
+  const opens = (title: string) => holds(ann, `document.querySelector('#title').textContent === '${title}'`)
+  await news.click()
+  await opens('New since your last visit')
+  await ann.evaluate('scrollTo(0, 400)')
+  await ann.goBack()
+  await opens('Feed')
+  await ann.goForward()
+  await opens('New since your last visit')
+  t.equal(await ann.evaluate('scrollY'), 400, 'the buttons of the browser return to the same place')
+  await ann.goBack()
+  await opens('Feed')
+  await news.click()
+  await opens('New since your last visit')
+  t.equal(await ann.evaluate('scrollY'), 0)
+})
+
+test('keeps the draft of a post, a reply and an edit through Escape and a reload, until it is sent', { skip }, async (t) => {
+  const ann = await (await club(t))('Ann')
+  const [own, dialog] = [ann.locator('#say textarea'), ann.locator('#dialog-text')]
+  /** Returns what a button of a post offers in the dialog, types there, and presses Escape. */
+  async function offered(to: string, button: string, typed?: string): Promise<string> {
+    await pressAt(ann, to, button)
+    const text = await dialog.inputValue()
+    if (typed !== undefined) await dialog.fill(typed)
+    await ann.keyboard.press('Escape')
+    return text
+  }
+  for (const text of ['Tent', 'Stove']) await post(ann, text)
+  await own.fill('Half a post')
+  await offered('Tent', 'Reply', 'Half a reply')
+  t.equal(await offered('Tent', 'Edit', 'Tents'), 'Tent')
+  t.equal(await offered('Stove', 'Reply'), '', 'each post has its own drafts')
+  await ann.reload()
+  t.deepEqual([await offered('Tent', 'Reply'), await offered('Tent', 'Edit')], ['Half a reply', 'Tents'])
+  t.equal(await own.inputValue(), 'Half a post')
+
+  await pressAt(ann, 'Tent', 'Edit')
+  await picture(ann, 'friends-phone-draft')
+  await press(ann, 'Discard')
+  await answer(ann, 'Tent', 'Reply', 'A reply')
+  await post(ann, 'A post')
+  await ann.reload()
+  t.deepEqual([await offered('Tent', 'Reply'), await offered('Tent', 'Edit'), await own.inputValue()], ['', 'Tent', ''])
+})
+
+test("shows the user's answer on a profile and under a hashtag when it answers a reply", { skip }, async (t) => {
+  const member = await club(t)
+  const [ann, bob] = [await member('Ann'), await member('Bob')]
+  await post(ann, 'Who has a tent?')
+  await answer(bob, 'Who has a tent?', 'Reply', 'I have #gear')
+  for (const text of ['One', 'Two', 'Three']) await answer(ann, 'Who has a tent?', 'Reply', text)
+  await ann.goto(`${ann.url()}#by=${encodeURIComponent(await identityOf(bob))}`)
+  await says(ann, 'Posts of Bob')
+  await answer(ann, 'I have', 'Reply', 'Thanks')
+  await says(ann, 'Thanks')
+  await picture(ann, 'friends-phone-profile')
+  await ann.getByRole('link', { name: '#gear' }).click()
+  await ann.getByRole('heading', { name: '#gear' }).waitFor()
+  await answer(ann, 'I have', 'Reply', 'Which?')
+  await shows(ann, 'Ann Who has a tent. ♥ 0', '>Bob I have #gear ♥ 0', '>Ann Three ♥ 0', '>Ann Thanks ♥ 0', '>Ann Which. ♥ 0')
+  t.equal(await ann.getByRole('link', { name: 'Show all 6 replies' }).count(), 1)
+})
+
+test('keeps the name of a blocked member, also after a reload', { skip }, async (t) => {
+  const member = await club(t)
+  const [ann, bob] = [await member('Ann'), await member('Bob')]
+  await post(bob, 'Spam')
+  await says(ann, 'Spam')
+  await ann.getByRole('link', { name: 'People' }).click()
+  await pressAt(ann, 'Bob', 'Block')
+  await says(ann, 'blocked')
+  await says(ann, 'Up to date')
+  await ann.reload()
+  await says(ann, 'blocked')
+  t.deepEqual(await ann.locator('#people .name').allTextContents(), ['Bob'])
+  await picture(ann, 'friends-phone-blocked')
 })
 
 test('names the limit and keeps the text when a pasted post or reply is too long', { skip }, async (t) => {
