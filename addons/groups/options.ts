@@ -4,7 +4,7 @@
 import { tokenIn } from '../admission/token.js'
 import { misuse } from '../../lib/base/errors.js'
 import { isObject } from '../../lib/base/json.js'
-import { call, checkOptions, flag, text, type Rule, type Rules } from '../../lib/base/option-rules.js'
+import { call, checkOptions, text, type Rule, type Rules } from '../../lib/base/option-rules.js'
 import type { ConnectOptions, RoomsAddress } from '../rooms/connect.js'
 import { withRoomLimits } from '../rooms/limits.js'
 import { checkRoomsOptions, type AnyRoomsOptions, type RoomOptions } from '../rooms/options.js'
@@ -26,8 +26,6 @@ export type GroupsOptions = Pick<AnyRoomsOptions, 'limits' | 'parts' | 'debug' |
   token?: string | null | undefined
   /** Asks the user whether a link may move this group. The link's maker then reads the whole group. */
   confirmMove?: ((id: string) => boolean | PromiseLike<boolean>) | undefined
-  /** Has no effect: `leave` and `erase` never destroy a group's last copy unless you pass `discard`. */
-  strictLogout?: boolean | undefined
   /** The address that links begin with. Default: that of the page, without its query; none in Node. */
   linkBase?: string | undefined
   /** Returns the options of a group's store, such as `kinds` and `limits`. */
@@ -60,7 +58,6 @@ export function checkGroupsOptions(given: GroupsOptions): void {
     transports: ['an object', isObject],
     token: null,
     confirmMove: call,
-    strictLogout: flag,
     linkBase: text,
     options: call,
     debug: call,
