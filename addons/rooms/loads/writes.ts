@@ -96,6 +96,6 @@ function vectorOf(writes: Iterable<readonly [{ id: string }, number]>): Vector {
 }
 
 /** Keeps a room's later changes in memory, until the returned function is called. */
-export function pauseJournal({ replica }: Core): (() => void) | undefined {
-  return replica.writer?.pause()
+export function pauseJournal(core: Core): (() => void) | undefined {
+  return core.replica.writer?.pause()
 }

@@ -21,7 +21,9 @@ export class FirstPeers {
   #hasCaughtUp = false
   #hasSource = false
   #isOver = false
-  #hasBegun = false
+  /** When the first catch-up ends, by the monotonic clock. A timer runs only while a peer is in doubt. */
+  #endsAt: number | null = null
+  #cancelTimer: (() => void) | null = null
 
   get size(): number {
     return this.#open.size + Number(this.#gone !== null)
@@ -32,6 +34,7 @@ export class FirstPeers {
     this.#isOver = true
     this.#open.clear()
     this.#gone = null
+    this.#stopIfDone()
   }
 
   doubts(): Doubt[] {
@@ -45,7 +48,10 @@ export class FirstPeers {
     const isVisitor = isAwaited === false || permit?.isServer === false || replica.signing !== null
     if (this.#isOver || peer === null || !receives || isLocal === true || isVisitor) return
     if (peer.greeting.digest === replica.digest) return
-    if (!this.#hasBegun) this.#begin(core)
+    const now = core.time.now()
+    this.#endsAt ??= now + core.limits.timeoutMs
+    if (now >= this.#endsAt) return this.end()
+    this.#cancelTimer ??= this.#startTimer(core, this.#endsAt - now)
     this.#open.set(session, { host: peer.host, why: 'unclaimed', since: core.clock() })
   }
 
@@ -57,12 +63,14 @@ export class FirstPeers {
     // An empty peer may be as new as this host.
     this.#hasSource ||= session.counts.changesIn > 0
     if (session.counts.changesIn > 0 || session.peer.host === this.#gone?.host) this.#gone = null
+    this.#stopIfDone()
   }
 
   /** Call when a session has ended. A review must follow. */
   ended(session: Session, now: number): void {
     if (this.#open.delete(session) && session.counts.changesIn > 0 && !this.#hasSource)
       this.#gone = { host: (session.peer as Peer).host, why: 'disconnected', since: now }
+    this.#stopIfDone()
   }
 
   /** Returns whether the host was in doubt. */
@@ -70,15 +78,21 @@ export class FirstPeers {
     const { size } = this
     if (this.#gone?.host === host) this.#gone = null
     for (const [session, doubt] of this.#open) if (doubt.host === host) this.#open.delete(session)
+    this.#stopIfDone()
     return this.size < size
   }
 
-  #begin(core: Core): void {
-    this.#hasBegun = true
-    const cancel = core.time.after(core.limits.timeoutMs, () => {
+  #startTimer(core: Core, ms: number): () => void {
+    void core.streams.idle.then(() => this.#cancelTimer?.())
+    return core.time.after(ms, () => {
       this.end()
       core.reviewPeers()
     }, true)
-    void core.streams.idle.then(cancel)
+  }
+
+  #stopIfDone(): void {
+    if (this.size > 0) return
+    this.#cancelTimer?.()
+    this.#cancelTimer = null
   }
 }

@@ -45,7 +45,8 @@ function measure(): void {
 }
 
 /** Makes a host's quota depend on the heap. A host in virtual time must repeat its history, and so is left alone. */
-export function watchHeap({ replica, replica: { quota }, streams, time }: Core): void {
+export function watchHeap(core: Core): void {
+  const { replica, replica: { quota }, streams, time } = core
   if (time !== realTime || !canMeasureHeap()) return
   let cancelRetry: (() => void) | null = null
   const fill = (): number => {

@@ -171,11 +171,11 @@ test('accepts the update of a page when it crosses an edit of a field that the p
 test("erases a row's edits when it is deleted after a page's deletion was refused", async (t) => {
   const { server, sync, ours, theirs } = start(noDeletion)
   const id = ours.insert({ title: 'Call Bob' })
-  ours.update(id, { title: 'Call Bob at 555-0199' })
+  ours.update(id, { title: 'Call Bob at his secret number' })
   sync()
   theirs.delete(id)
   sync()
-  t.deepEqual([ours.delete(id), holdsText(server, '555')], [true, false])
+  t.deepEqual([ours.delete(id), holdsText(server, 'secret')], [true, false])
 })
 
 test('lets a page that may write only one field edit a stored row when the server has removed that field and set it again', async (t) => {
