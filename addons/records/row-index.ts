@@ -57,7 +57,9 @@ export class RowIndex implements Sorter {
     this.textIn = port.cellReader()
     scheduler.addIndex(this)
     port.watchRegisters((name) => this.note(name))
-    port.hidden.watch((authors) => this.rescan((prefix) => this.#review(prefix, authors)))
+    port.hidden.watch((authors) => {
+      for (const { prefix, scan } of this.#scopes) scan.add(this.#review(prefix, authors))
+    })
   }
 
   hasList(prefix: string): boolean {
@@ -109,11 +111,6 @@ export class RowIndex implements Sorter {
     this.sweeper.take(prefix, row, parsed.field)
     if (list !== undefined) list.take(row, hasLeft ? oldKey : undefined)
     else if (this.sweeper.wants(prefix)) this.scheduler.addDue(this.listOf(prefix))
-  }
-
-  /** Runs work that takes some rows again, for the prefix of each scope. The lists are incomplete meanwhile. */
-  rescan(workOf: (prefix: string) => Work): void {
-    for (const { prefix, scan } of this.#scopes) scan.add(workOf(prefix))
   }
 
   /** Takes a register before the next read. It is safe in the middle of a write. */

@@ -3,7 +3,7 @@
  */
 import { MultiMap } from '../../../lib/base/multi-map.js'
 import { ignore } from '../../../lib/base/pull.js'
-import { forEachInSteps, type Work } from '../../../lib/base/slices.js'
+import type { Work } from '../../../lib/base/slices.js'
 import { editorsPrefix, parseName } from '../format.js'
 import { copyOf, deleteName, ownerOf, rewriteRegister, scanSteps, writesOf, type BasicStore, type Port } from '../port.js'
 import type { RowIndex } from '../row-index.js'
@@ -22,14 +22,12 @@ export function watchEdits(store: BasicStore, index: RowIndex): void {
   watched.add(index).add(store)
 }
 
+/** The core also reports a register when one of its writers is hidden, shown again or blocked. */
 function keepCurrent(index: RowIndex): void {
-  const { port } = index
-  port.watchRegisters((name) => {
+  index.port.watchRegisters((name) => {
     const row = editedRowOf(name)
     if (row !== null) index.note(row)
   })
-  // A hidden identity may have edited the rows of any author.
-  port.hidden.watch(() => index.rescan((prefix) => forEachEdit(port, prefix, index.naming.offset, (row) => index.take(row))))
 }
 
 /** Erases this identity's edits once the author has replaced them or deleted their row. Nobody else can. */
@@ -59,24 +57,21 @@ function eraseOutdated(store: BasicStore, { port, scheduler, sweeper }: RowIndex
     due.set(name, row)
     scheduler.addDue(round)
   }
-  port.watchRegisters((name) => {
+  const noteName = (name: string): void => {
     const editedRow = editedRowOf(name)
     if (editedRow !== null) return note(editedRow, name)
     const row = ownEdits.size === 0 ? undefined : parseName(name)?.row
-    if (row !== undefined) { for (const edit of ownEdits.of(row)) note(row, edit) }
-  })
-  new SlicedJob(port.time, ignore).add(forEachEdit(port, '', 0, note))
+    if (row === undefined) return
+    for (const edit of ownEdits.of(row)) note(row, edit)
+  }
+  port.watchRegisters(noteName)
+  new SlicedJob(port.time, ignore).add(forEachEdit(port, noteName))
 }
 
-/** Visits the editors' registers of all rows that have a prefix at an offset. */
-function* forEachEdit(port: Port, prefix: string, offset: number, visit: (row: string, name: string) => void): Work {
+function* forEachEdit(port: Port, visit: (name: string) => void): Work {
   for (const batch of port.scan(editorsPrefix, 0)) {
-    const names = batch.map(({ name }) => copyOf(name)).filter((name) => name.startsWith(prefix, editorsPrefix.length + offset))
-    yield scanSteps + batch.length
-    yield* forEachInSteps(names, nameSteps, (name) => {
-      const row = editedRowOf(name)
-      if (row !== null) visit(row, name)
-    })
+    for (const { name } of batch) visit(copyOf(name))
+    yield scanSteps + nameSteps * batch.length
   }
 }
 
