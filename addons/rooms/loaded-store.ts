@@ -157,7 +157,6 @@ export class LoadedStore {
    */
   async digest(): Promise<string> {
     const { replica } = this.core
-    if (!replica.dropQueue.isEmpty) await this.#slicer.run(replica.dropQueue.work())
     if (this.hasUnconfirmedWrites) return ''
     // A group's encryption hides the cells from peers, so their checksum must not leave either.
     if (this.options.roomDigest === 'vector' || this.core.encryption !== undefined) return this.vectorDigest()
@@ -168,8 +167,8 @@ export class LoadedStore {
 
   /** The digest if it needs no work, as at a pub. It is '' elsewhere, and while the journal lacks a change. */
   get presentDigest(): string {
-    const { encryption, replica, replica: { dropQueue, log, writer } } = this.core
-    const isKnown = this.options.roomDigest === 'vector' && encryption === undefined && dropQueue.isEmpty &&
+    const { encryption, replica, replica: { log, writer } } = this.core
+    const isKnown = this.options.roomDigest === 'vector' && encryption === undefined &&
       !this.hasUnconfirmedWrites
     return isKnown && writer?.keeps(log) ? replica.digest ?? '' : ''
   }
@@ -243,8 +242,7 @@ export class LoadedStore {
    * lasts. If it fails, the next load finds the values, and tries again.
    */
   private async scrub(): Promise<void> {
-    const { dropQueue, writer } = this.core.replica
-    if (!dropQueue.isEmpty) await this.#slicer.run(dropQueue.work())
+    const { writer } = this.core.replica
     if (writer?.isScrubDue !== true) return
     await promiseOf((done) => writer.scrubber.scrubNow(done)).catch((error: unknown) => void this.core.emitError(error))
   }

@@ -26,6 +26,9 @@ export type Work<Result = void> = Generator<number, Result, undefined>
 /** The steps in one turn of the event loop. */
 export const sliceSteps = 5_000
 
+/** The steps for each change that is dropped from the log. */
+export const dropSteps = 5
+
 /** Shares one slice in each turn among all its jobs, so that many jobs block no longer than one. */
 export class Slicer {
   /** Each job does one piece of its work, and returns the cost. They take turns in this order. */

@@ -90,7 +90,7 @@ export class ImageEncoder {
       ...ofNames,
       end: copy.end,
       stampMax: this.#bodies.stampMax,
-      isTidy: copy.isTidy
+      isTidy: true
     })
   }
 

@@ -107,7 +107,7 @@ export type SummaryPiece = {
   hashKey: HashKey
   segments: number
   hasServerName: boolean
-  /** Whether no superseded cell was waiting to be dropped. */
+  /** False if the image may have superseded cells, as one of 0.19.0 or older may. */
   isTidy: boolean
 }
 

@@ -32,7 +32,7 @@ export class StartupShortcuts {
   readonly #cellCount: number
   readonly #end: number
 
-  /** Call it when the log holds exactly the image's cells. `isTidy` says that none of those was waiting to be dropped. */
+  /** Call it when the log holds exactly the image's cells. `isTidy` says that none of those is superseded. */
   constructor(private readonly replica: Replica, private readonly isTidy: boolean) {
     this.#cellCount = replica.log.size
     this.#end = replica.log.end

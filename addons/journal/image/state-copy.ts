@@ -40,8 +40,6 @@ export type StateCopy = {
   readonly entries: readonly KeyValue[]
   /** The prefixes that the app has scanned for records. */
   readonly scopes: readonly Scope[]
-  /** Whether no superseded cell is waiting to be dropped. */
-  readonly isTidy: boolean
 }
 
 /** The fields of a block of cells that no image needs. */
@@ -65,8 +63,7 @@ export function copyState(replica: Replica, writer: JournalWriter, scopes: reado
       ...writer.visits,
       heldEntry(own, Infinity, own.series.size)
     ],
-    scopes: [...scopes],
-    isTidy: replica.dropQueue.isEmpty
+    scopes: [...scopes]
   }
 }
 

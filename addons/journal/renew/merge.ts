@@ -44,7 +44,6 @@ export class JournalMerge {
       else later.push(journal)
     }
     for (const journal of later) await this.#takeUnconfirmed(this.#read(journal), journal.folder)
-    this.#merged.dropQueue.flush()
     return this.#merged
   }
 

@@ -27,7 +27,7 @@ export class BudgetWriter {
     const isLive = replica.lifetimes.phase(name) === 'live'
     if (!isLive) return false
     const exceeded = replica.quota.exceeded(this.kind, replica.own, name.text, part, body, name.find(replica.own, part))
-    if (exceeded !== null) return replica.dropQueue.flush() && this.put(name, part, body)
+    if (exceeded !== null) return false
     replica.write(this.kind, name.text, part, null, body)
     return true
   }

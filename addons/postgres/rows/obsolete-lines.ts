@@ -38,10 +38,10 @@ export class ObsoleteLines {
   }
 }
 
-function liveCellOf({ log, dropQueue, lifetimes }: Replica, run: Run, [seq, text, part]: Line): Change | undefined {
+function liveCellOf({ log, lifetimes }: Replica, run: Run, [seq, text, part]: Line): Change | undefined {
   const author = log.author(run.author)
   const cell = author && log.names.find(run.kind, text)?.find(author, part)
-  return cell?.seq === seq && !dropQueue.has(cell) && !lifetimes.isOver(cell.name) ? cell : undefined
+  return cell?.seq === seq && !lifetimes.isOver(cell.name) ? cell : undefined
 }
 
 function idOf({ author }: Run, [seq]: Line): string {

@@ -81,11 +81,11 @@ export class RowPacker {
 
   /** The claims are taken in the same turn as the last change, so they cover no change that is missing. */
   *#addChanges(rows: RowBuilder, stored: StoredState, isCompaction: boolean): Work<[Claim[], Extension[]]> {
-    const { log, dropQueue, lifetimes } = this.replica
+    const { log, lifetimes } = this.replica
     for (;;) {
       let steps = 0
       const isAll = log.arrivals.after(stored.passedTo, (change) => {
-        const isDue = !stored.has(change.arrival) && !dropQueue.has(change) && !lifetimes.isOver(change.name)
+        const isDue = !stored.has(change.arrival) && !lifetimes.isOver(change.name)
         stored.pass(change.arrival)
         if (isDue) {
           const chars = this.#addChange(rows, stored, change, isCompaction ? change.name.expiry?.storedSince : null)

@@ -68,9 +68,8 @@ export class ContentSums implements LogChecksums {
 
   /** Counts all that has changed. */
   *count(): Work {
-    const { log, dropQueue } = this.replica
+    const { log } = this.replica
     for (;;) {
-      yield* dropQueue.work()
       let left = portion
       for (const sums of this.#all) left = sums.settle(this.#counted, 0, left)
       if (left > 0) {

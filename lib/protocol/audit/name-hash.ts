@@ -84,7 +84,7 @@ export class NameHash {
         const { part, author, seq, expire, body, arrival } = cell
         if (arrival > version.end) return
         // The peer may have dropped it already.
-        if (replica.dropQueue.has(cell) || replica.lifetimes.isOfEarlierUse(cell)) {
+        if (replica.lifetimes.isOfEarlierUse(cell)) {
           yield 1
           continue
         }

@@ -1,5 +1,5 @@
 /**
- * Tests what a signed store does while the cells of a large, cleared set still wait to be dropped.
+ * Tests what a signed store does just after a large set was cleared.
  */
 import pull from 'pull-stream'
 import test from 'tape'
@@ -17,27 +17,6 @@ function fill(store: Store, prefix: string, expire?: number): void {
   for (let i = 0; i < size; i += 1) store.set('s').add(`${prefix}${i}`, { expire })
 }
 
-/** A clock whose `soon` can be held up, so that a test acts between two slices. */
-class SteppedClock extends Clock {
-  #held: (() => void)[] | null = null
-
-  hold(): void {
-    this.#held = []
-  }
-
-  resume(): void {
-    const held = this.#held ?? []
-    this.#held = null
-    for (const run of held) this.soon(run)
-    this.run(100)
-  }
-
-  override soon(run: () => void): void {
-    if (this.#held === null) super.soon(run)
-    else this.#held.push(run)
-  }
-}
-
 const clearOf = (seq: number, upto: number, expire = 0): Row => ({ seq, name: 's', expire, body: [0, { [evil]: upto }, {}] })
 
 /** Lets a stranger fill a set at a host. */
@@ -51,14 +30,13 @@ function filledBy(clock: Clock, host: Host, expire = 0): Hand {
 }
 
 test('neither sends nor exports a cleared element', async (t) => {
-  const clock = new SteppedClock()
+  const clock = new Clock()
   const a = hostOf(clock, ann)
   const hand = new Hand(clock, a, eve)
   fill(a, 'secret')
   a.set('s').clear()
   let text = ''
   await a.exportTo(pull.drain((chunk: string) => void (text += chunk)))
-  t.ok(cellsOf(a) > 1_000, 'cells are waiting')
   t.deepEqual([a.set('s').values(), a.me.by(a.set('s')).value.size], [[], 0])
   clock.run(100)
   t.deepEqual([text.includes('secret'), text.includes('"name":"s"')], [false, true])
@@ -105,42 +83,28 @@ test('has the whole share at once, also at a peer, when a set that filled it is 
 })
 
 test('brings no element back when a stranger replaces its clear with one that removes less', slow, (t) => {
-  const clock = new SteppedClock()
+  const clock = new Clock()
   const host = hostOf(clock, bob)
   const hand = filledBy(clock, host)
-  clock.hold()
   hand.send(seal(eve, evil, 'set', [clearOf(size + 1, size)]), seal(eve, evil, 'set', [clearOf(size + 2, 1)]))
   t.equal(host.set('s').size, 0)
-  clock.resume()
+  clock.run(100)
   t.deepEqual([host.set('s').size, cellsOf(host)], [0, 1])
   t.end()
 })
 
-test('lets the cells wait when a clear arrives twice', slow, (t) => {
-  const clock = new SteppedClock()
-  const host = hostOf(clock, bob)
-  const hand = filledBy(clock, host)
-  const clear = seal(eve, evil, 'set', [clearOf(size + 1, size)])
-  clock.hold()
-  hand.send(clear, clear)
-  t.ok(cellsOf(host) > 1_000)
-  t.end()
-})
-
 for (const how of ['expires', 'is blocked']) {
-  test(`removes the name, and emits expire once, when a clear ${how} before its cells are dropped`, slow, (t) => {
-    const clock = new SteppedClock()
+  test(`removes the name, and emits expire once, when the clear of a large set ${how}`, slow, (t) => {
+    const clock = new Clock()
     const host = hostOf(clock, bob)
     const expire = clock.date() + 1_000
     const hand = filledBy(clock, host, expire)
     const expired: string[] = []
     host.on('expire', ({ name }) => expired.push(name))
-    clock.hold()
     hand.send(seal(eve, evil, 'set', [clearOf(size + 1, size, expire)]))
-    t.ok(cellsOf(host) > 1_000, 'cells are waiting')
     if (how === 'expires') clock.run(expire - clock.date())
     else host.me.block(eve.id)
-    clock.resume()
+    clock.run(100)
     t.deepEqual([expired, cellsOf(host), [...host.replica.log.names].length, host.statistics().bytes], [['s'], 0, 0, 0])
     t.end()
   })
@@ -163,15 +127,15 @@ test('keeps the cells that come again when an identity is blocked and followed m
   t.end()
 })
 
-test('drops the rest, and can forward what stays, when a host restarts between two slices', slow, (t) => {
+test('drops the rest, and can forward what stays, when a journal has a clear and its cells', slow, (t) => {
   const clock = new Clock()
   const machine = new Machine(clock, bob)
   const hand = filledBy(clock, machine.host)
-  // The journal goes on, while the slices stand still.
-  machine.host.replica.slicer.spend = () => {}
+  // Earlier releases dropped such cells in slices, and could stop in between.
+  machine.host.replica.dropSuperseded = () => {}
   hand.send(seal(eve, evil, 'set', [clearOf(size + 1, size - 1)]))
   machine.backup()
-  t.ok(cellsOf(machine.host) > 1_000, 'cells are waiting')
+  t.ok(cellsOf(machine.host) > 1_000, 'the cells are still there')
   const host = machine.restart()
   t.deepEqual(host.set('s').values(), [String(size)])
   t.deepEqual(record(clock, host).flatMap(({ p }) => p).sort(), ['', `=${size}`])

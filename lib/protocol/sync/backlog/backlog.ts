@@ -319,8 +319,7 @@ export class Backlog {
 
   /** Whether a change is to be sent to the peer. If only its expiry prevents that, `WithheldChanges` notes the peer. */
   lacks(change: Change): boolean {
-    const { session, session: { replica: { dropQueue, clockSetback } } } = this
-    if (dropQueue.has(change)) return false
+    const { session, session: { replica: { clockSetback } } } = this
     const why = whySkipped(session, change)
     if (why === 'forbidden') session.obstacles.noteHidden(change)
     return why === null && !clockSetback.withheld.withhold(session, change)
@@ -399,7 +398,7 @@ export class Backlog {
   private canResend(change: Change): boolean {
     const { peer, permit, signed, replica } = this.session
     if (peer?.wants(change.author) === false) return false
-    if (replica.dropQueue.has(change) || signed?.follows.hides(change.author.id) === true) return false
+    if (signed?.follows.hides(change.author.id) === true) return false
     if (!replica.cautions.resendsUnconfirmed && change.seq > replica.reportableUpto(change.author)) return false
     return permit?.canRead(change) !== false && !replica.clockSetback.withheld.withhold(this.session, change)
   }

@@ -112,11 +112,11 @@ export class FullPass {
     return visit !== undefined && arrival <= visit.end
   }
 
-  /** Call when a stored change has superseded others. `hasMore` means that the list is incomplete. */
-  superseded(change: Change, dropped: readonly Change[], hasMore: boolean): void {
+  /** Call when a stored change has superseded others. */
+  superseded(change: Change, dropped: readonly Change[]): void {
     const isUnsent = ({ row, arrival }: Change): boolean =>
       this.owed.has(row) || (row >= this.row && row < this.rows && arrival > this.from)
-    if (!this.canClaim || (!hasMore && !dropped.some(isUnsent))) return
+    if (!this.canClaim || !dropped.some(isUnsent)) return
     for (const { row } of dropped) this.owed.delete(row)
     // If `change` is superseded itself, or has only let another cell act, any cell of its value may be the successor.
     const isIndirect = dropped.some(({ row, name }) => row === change.row || name.kind !== change.name.kind)

@@ -39,8 +39,7 @@ export class OtherSources {
 
   /** Lists only changes that the peer has stated, so it learns nothing that it may not read. */
   tell(have: Have): void {
-    const { afterSilence, number, peer, permit, receives, sender, serving, replica: { dropQueue, limits, log, sessions } } =
-      this.session
+    const { afterSilence, number, peer, permit, receives, sender, serving, replica: { limits, log, sessions } } = this.session
     if (peer === null || !serving) return
     const isCatchingUp = receives && (!peer.claimed || afterSilence.isOpen)
     // A restricted peer keeps its order, because `authorize` may read the rights from an earlier writer's data.
@@ -57,7 +56,7 @@ export class OtherSources {
         return false
       }
       this.missesLeft += isStated ? missesPerMatch : -1
-      if (isStated && from !== number && from !== 0 && !dropQueue.has(change)) {
+      if (isStated && from !== number && from !== 0) {
         if (!got.has(author)) left -= author.id.length / 4
         // A range takes a digit for every three bits of the gap before it.
         const gap = Math.abs(seq - 1 - (got.get(author)?.top ?? 0))

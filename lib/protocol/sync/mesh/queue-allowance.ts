@@ -3,6 +3,7 @@
  *
  * Held-back changes wait that much longer for their acknowledgement (held-back-changes.ts). A fixed
  * timeout would take a queue for a failure, and the copies of all peers would lengthen that queue.
+ * That matters where the peer does not ask for what it misses, as at a host that filters its reads.
  *
  * Like TCP's retransmission timeout, the allowance follows the recent acknowledgements, and backs
  * off when the line is overloaded.

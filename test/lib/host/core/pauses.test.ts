@@ -65,33 +65,7 @@ function repeat(count: number, deed: (i: number) => unknown): void {
 
 const cellsOf = (store: Store): number => store.statistics().cells
 
-for (const [how, cells] of [['cleared', 1], ['deleted', 2]] as const) {
-  const dropsInSlices = (t: test.Test, clock: MeteredClock, a: Store, b: Store): void => {
-    link(a, b)
-    repeat(12_000, (i) => a.set('s').add(`e${i}`))
-    clock.run(100)
-    const meters = [a, b].map((store) => clock.meter(() => -cellsOf(store)))
-    if (how === 'cleared') a.set('s').clear()
-    else a.delete({ kind: 'set', name: 's' })
-    t.deepEqual([a.set('s').values(), a.names().length], [[], 2 - cells], 'it reads as gone at once')
-    clock.run(100)
-    for (const meter of meters) isSpread(t, meter, 11_998, 2_000)
-    t.deepEqual([cellsOf(a), cellsOf(b), b.set('s').size], [cells, cells, 0])
-    t.end()
-  }
-
-  test(`drops a part of a large set in each turn when it is ${how}`, slow, (t) => {
-    const clock = new MeteredClock()
-    dropsInSlices(t, clock, storeAt(clock, 'a'), storeAt(clock, 'b'))
-  })
-
-  test(`drops a part of a large set in each turn when it is ${how} in a signed store`, slow, (t) => {
-    const clock = new MeteredClock()
-    dropsInSlices(t, clock, hostOf(clock, ann), hostOf(clock, bob))
-  })
-}
-
-test('keeps an element that is added again while the cells of a cleared set wait to be dropped', (t) => {
+test('keeps an element that is added again just after a large set was cleared', (t) => {
   const clock = new Clock()
   const [a, b] = storesAt(clock, 'a', 'b')
   link(a, b)

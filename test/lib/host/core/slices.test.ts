@@ -49,20 +49,6 @@ test('takes in a part of a first sync in each turn when the carrier never pauses
   t.end()
 })
 
-test('drops no more cells in the turn in which a large set is cleared', (t) => {
-  const time = turns()
-  const store = createStore({ host: 'a', time })
-  for (let i = 0; i < 3_000; i += 1) store.set('s').add(`e${i}`)
-  store.set('s').clear()
-  const { cells } = store.statistics()
-  // The tasks of `setImmediate` still belong to the caller's turn.
-  time.turn()
-  t.equal(store.statistics().cells, cells)
-  while (time.turn());
-  t.equal(store.statistics().cells, 1)
-  t.end()
-})
-
 for (const [count, atOnce] of [[16 * 32, 16 * 32], [17 * 32, 0]] as const) {
   test(`stores ${atOnce} changes while the socket is read when a signed frame has ${count}`, (t) => {
     const clock = new Clock()

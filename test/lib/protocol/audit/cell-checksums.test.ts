@@ -3,7 +3,6 @@
  */
 import * as fc from 'fast-check'
 import test from 'tape'
-import type { DropQueue } from '../../../../lib/protocol/replica/drop-queue.js'
 import type { Lifetimes } from '../../../../lib/protocol/replica/lifetime.js'
 import type { CellChecksums } from '../../../../lib/protocol/audit/cell-checksums.js'
 import { CounterKind } from '../../../../lib/protocol/kinds/counter.js'
@@ -19,7 +18,6 @@ import { Checksums } from '../../../../lib/protocol/audit/checksums.js'
 import { holds } from '../../../support/property.js'
 import { slow } from '../../../support/slow.js'
 
-const dropQueue = { isEmpty: true } as DropQueue
 const lifetimes = { isOfEarlierUse: () => false } as unknown as Lifetimes
 
 const spanMs = 1_000
@@ -74,7 +72,6 @@ function counted(log: Log, encode = (body: unknown) => body as number): Checksum
     limits: { ...limits, skewMsMax: spanMs },
     kind: () => byKind[0] as Kind,
     clock: () => 0,
-    dropQueue,
     lifetimes
   }, byKind)
 }
@@ -310,7 +307,6 @@ test('counts ten thousand cells per step, at most once every forty milliseconds'
     limits,
     kind: () => new CounterKind(integer),
     clock: () => 0,
-    dropQueue,
     lifetimes
   }, [])
   checksums.countSome = (max) => asked.push(max) > 10

@@ -1,12 +1,11 @@
 /**
- * Tests what a store does while the cells of a large, cleared set still wait to be dropped.
+ * Tests what a store does just after a large set was cleared.
  */
 import pull from 'pull-stream'
 import test from 'tape'
 import { createBus, link, type Store } from '../../../../index.js'
 import { together } from '../../../../lib/host/store/dry-run.js'
 import { budget } from '../../../../addons/kinds/budget/budget.js'
-import type { SetKind } from '../../../../lib/protocol/kinds/set.js'
 import { Clock } from '../../../support/clock.js'
 import { storeAt } from '../../../support/stores.js'
 import { thrown } from '../../../support/thrown.js'
@@ -18,7 +17,7 @@ function fill(store: Store, prefix: string, count = size): void {
   for (let i = 0; i < count; i += 1) store.set('s').add(`${prefix}${i}`)
 }
 
-/** Returns two stores just after `a` has cleared a set, whose waiting cells still fill its share. */
+/** Returns two stores just after `a` has cleared a set that had filled its share. */
 function clearedAtShare(clock: Clock): [Store, Store] {
   const a = storeAt(clock, 'a', { kinds: [budget], limits: { authorBytesMax: 1_000_000 } })
   const b = storeAt(clock, 'b', { kinds: [budget] })
@@ -90,48 +89,4 @@ test('exports no element of a deleted set', async (t) => {
   let text = ''
   await store.exportTo(pull.drain((chunk: string) => void (text += chunk)))
   t.deepEqual([text.includes('secret'), text.includes('"name":"s"')], [false, true])
-})
-
-test('drops a set within a few clears when it is cleared again and again in one turn', slow, (t) => {
-  const store = storeAt(new Clock(), 'a')
-  fill(store, 'old', 20_000)
-  for (let i = 0; i < 10; i += 1) {
-    store.set('s').clear()
-    store.set('s').add('new')
-  }
-  t.deepEqual([store.set('s').values(), store.statistics().cells], [['new'], 2])
-  t.end()
-})
-
-test('lists only the cells that it drops at once when a large set is cleared', (t) => {
-  const clock = new Clock()
-  const store = storeAt(clock, 'a')
-  fill(store, 'old')
-  const kind = store.replica.kind('set') as SetKind
-  const [superseded, lengths] = [kind.superseded.bind(kind), [] as number[]]
-  kind.superseded = (...args) => {
-    const listed = superseded(...args)
-    lengths.push(listed.length)
-    return listed
-  }
-  store.set('s').clear()
-  t.deepEqual(lengths, [1_000])
-  clock.run(100)
-  t.equal(store.statistics().cells, 1)
-  t.end()
-})
-
-test('proves a cleared set equal when only one host has dropped its cells', slow, async (t) => {
-  const clock = new Clock()
-  const [a, b] = [storeAt(clock, 'a'), storeAt(clock, 'b')]
-  link(a, b)
-  clock.run(100)
-  // The peer is never sent these elements. The cells of `first` are dropped first.
-  for (let i = 0; i < 19_000; i += 1) a.set('first').add(`${i}`)
-  fill(a, 'old', 1_010)
-  a.set('first').clear()
-  a.set('s').clear()
-  const proofs = a.prove('s')
-  clock.run(100)
-  t.deepEqual((await proofs).map(({ equal }) => equal), [true])
 })

@@ -188,7 +188,6 @@ test('claims the snapshot of a full pass only when each cell, or its successor, 
       kind: () => counter,
       knowsKind: () => true,
       sessions: { setPass: () => {} },
-      dropQueue: { has: () => false },
       clockSetback: { withheld: { withhold: () => false } }
     }
   }
