@@ -89,7 +89,8 @@ export class HashTree {
     const hasBuckets = [...addresses].some((address) => !address.endsWith('.'))
     let steps = 0
     for (const name of log.names) {
-      if ((steps += 1) % scanMax === 0) yield
+      steps += 1
+      if (steps % scanMax === 0) yield
       const checksums = this.checksums.find((one) => one === log.checksums?.of(name.kind))
       if (checksums === undefined) continue
       const span = checksums.spanOf(name)
@@ -98,9 +99,13 @@ export class HashTree {
       const isMeant = (part: string): boolean => addresses.has(bucketOf(checksums.positionOf(name, part)))
       // An expiry of 0 (never) lies at the position of the empty part.
       if (name.expiry?.expire === 0 && isMeant('')) visit(name, '')
+      // The cells of a part come together.
+      let last: string | null = null
       for (const { part } of log.cellsOf(name)) {
-        if (isMeant(part)) visit(name, part)
-        if ((steps += 1) % scanMax === 0) yield
+        if (part !== last && isMeant(part)) visit(name, part)
+        last = part
+        steps += 1
+        if (steps % scanMax === 0) yield
       }
     }
   }
