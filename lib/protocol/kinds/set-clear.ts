@@ -102,21 +102,33 @@ function staysWithin(max: number, removed: Upto, { author, body }: Change): bool
   return size <= max
 }
 
+/** By author, the seqs of the adds that pass a test. `test` gets every cell. */
+export function addsWhere(name: Name, test: (cell: Change) => boolean): Map<string, Seq[]> {
+  const adds = new Map<string, Seq[]>()
+  visit(name, (cell) => {
+    if (!test(cell)) return
+    const seqs = adds.get(cell.author.id)
+    if (seqs === undefined) adds.set(cell.author.id, [addedOf(cell.body)])
+    else seqs.push(addedOf(cell.body))
+  })
+  return adds
+}
+
 /**
- * Returns a clear that leaves alone the adds that pass `stays`, and those that this host lacks. `have` is as in
+ * Returns a clear that leaves alone the adds in `staying`, and those that this host lacks. `have` is as in
  * `Holding`. `dead` lists adds above it that need not stay: a new host knows no seqs of past authors.
  */
 export function sparing(
   clear: unknown,
   name: Name,
   have: (author: string) => Seq,
-  stays: ((cell: Change) => boolean) | null,
+  staying: ReadonlyMap<string, readonly Seq[]>,
   dead: readonly Seen[]
 ): unknown {
   const [removed, cleared, deadSeqs] = [removedOf(clear), clearedIn(name), byAuthor(dead)]
   const lists = new Map([...removed.keys()].map((id): [string, Seq[]] => [id, []]))
   const spare = (id: string, seq: Seq): unknown => seq <= (removed.get(id) ?? 0) && lists.get(id)?.push(seq)
-  if (stays !== null) visit(name, (cell) => stays(cell) && spare(cell.author.id, addedOf(cell.body)))
+  for (const [id, seqs] of staying) for (const seq of seqs) spare(id, seq)
   // Above `have`, the clear repeats what earlier clears say.
   for (const [id, seqs] of name.cells(clearPart).flatMap(({ body }) => [...reachOf(body).spared])) {
     const complete = have(id)

@@ -7,8 +7,8 @@ import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
-import { clearPart, raise, removedOf, supersededUpto, visit, type Seen } from './set-body.js'
-import { clearOf, outlineOf, sparing, type Holding } from './set-clear.js'
+import { clearPart, raise, removedOf, supersededUpto, type Seen } from './set-body.js'
+import { addsWhere, clearOf, outlineOf, sparing, type Holding } from './set-clear.js'
 import { covers, liveAddTest, type SetKind } from './set.js'
 
 export class SetCompaction {
@@ -26,16 +26,18 @@ export class SetCompaction {
     const isLiveAdd = liveAddTest(name, outline, 0)
     // By author, the highest seq that must go. Live adds above it need not be listed.
     const [highest, dead] = [new Map<string, Seq>(), [] as Seen[]]
-    visit(name, (cell) => {
+    const live = addsWhere(name, (cell) => {
       const { author: { id }, part, body } = cell
-      if (part === clearPart) return
-      if (!isLiveAdd(cell)) raise(highest, id, supersededUpto(cell))
+      if (part === clearPart) return false
       for (const add of removedOf(body)) dead.push(add)
+      const isLive = isLiveAdd(cell)
+      if (!isLive) raise(highest, id, supersededUpto(cell))
+      return isLive
     })
     for (const [id, seq] of dead) raise(highest, id, seq)
     const upto = (id: string): Seq => Math.min(have(id), highest.get(id) ?? 0)
     const clear = clearOf(name, outline, own, { have: upto, since }, [], this.kind.limits.removedBytesMax)
-    return this.kind.fitted(sparing(clear, name, have, isLiveAdd, dead), name, own)
+    return this.kind.fitted(sparing(clear, name, have, live, dead), name, own)
   }
 
   /** Whether a clear would replace so many cells. */
