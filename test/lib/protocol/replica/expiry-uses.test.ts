@@ -5,6 +5,7 @@ import test from 'tape'
 import type { Store, StoreOptions } from '../../../../index.js'
 import { Chance } from '../../../../addons/sim/chance.js'
 import { Shelf } from '../../../../addons/sim/journal.js'
+import { Network } from '../../../../addons/sim/network.js'
 import { Clock } from '../../../support/clock.js'
 import { FakePeer, join, storeAt } from '../../../support/stores.js'
 import { thrown } from '../../../support/thrown.js'
@@ -157,6 +158,25 @@ test('gives every host the counts and resets of an ended use when a late write j
   net.dial(ann, hub)
   net.clock.run(5 * second)
   t.deepEqual(valuesOf(hub, ann, bob), [113, 113, 113])
+  t.end()
+})
+
+test('lets no cell of a dropped use circle when the lines of a ring are slower than skewMsMax', (t) => {
+  const network = new Network()
+  const limits = { graceMs: second, skewMsMax: 100 }
+  const [ann, bob] = ['ann', 'bob', 'cat'].map((host) => network.add(host, { limits }).store) as [Store, Store]
+  for (const [a, b] of [['ann', 'bob'], ['bob', 'cat'], ['cat', 'ann']] as const) network.link(a, b, { latencyMs: 500 })
+  const start = ann.now()
+  ann.set('s').add('old', { expire: start + second })
+  network.run(2 * second)
+  ann.set('s').add('new', { expire: start + hour })
+  network.run(10 * second)
+  let arrivals = 0
+  network.watch({ change: () => arrivals += 1 })
+  const old = { s: [1, ann.replica.own.id], k: 'set', q: [1], n: ['s'], p: ['=old'], c: [[1, {}, start]] }
+  new FakePeer(bob.createStream({ onEnd() {} })).hello('late').say({ ...old, e: [[start + second, start + hour]] })
+  network.run(minute)
+  t.deepEqual([arrivals, cellsOf(ann, bob)], [1, [1, 1]])
   t.end()
 })
 
