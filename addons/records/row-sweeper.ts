@@ -36,6 +36,12 @@ export class RowSweeper {
     store.valueListeners.untilClose(() => this.#stores.delete(store))
   }
 
+  /** One of the stores that are still open. */
+  get store(): BasicStore | undefined {
+    const [store] = this.#stores
+    return store
+  }
+
   /** Call it for a list that the app has written, or that has rows. This host may have edited those before a restart. */
   noteUsed(prefix: string): void {
     this.#used.set(prefix, true)
@@ -56,7 +62,7 @@ export class RowSweeper {
 
   /** Sweeps some rows of a list. If the store refuses a write, the next sweep tries again. */
   sweep(prefix: string): void {
-    const [store] = this.#stores
+    const { store } = this
     if (store === undefined || !this.#due.has(prefix)) return
     let count = 0
     for (const row of this.#due.get(prefix)?.values() ?? []) {

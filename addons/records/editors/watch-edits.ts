@@ -13,13 +13,17 @@ import { partsOf } from './editors.js'
 /** The cost of looking at one register, in the steps of base/slices.ts. */
 const nameSteps = 10
 
-const watched = /* @__PURE__ */ new WeakSet<RowIndex | BasicStore>()
+type Round = { publish(): void }
 
-/** Call it for each list with editors. It starts once for each index and store. */
-export function watchEdits(store: BasicStore, index: RowIndex): void {
-  if (!watched.has(index)) keepCurrent(index)
-  if (!watched.has(store)) eraseOutdated(store, index)
-  watched.add(index).add(store)
+const rounds = /* @__PURE__ */ new WeakMap<RowIndex, Round>()
+
+/** Call it for each list with editors. It starts once for each index, because a room's stores come and go. */
+export function watchEdits(index: RowIndex): void {
+  if (!rounds.has(index)) keepCurrent(index)
+  const round = rounds.get(index) ?? eraseOutdated(index)
+  rounds.set(index, round)
+  // Nothing was erased while no store was open.
+  index.scheduler.addDue(round)
 }
 
 /** The core also reports a register when one of its writers is hidden, shown again or blocked. */
@@ -31,12 +35,12 @@ function keepCurrent(index: RowIndex): void {
 }
 
 /** Erases this identity's edits once the author has replaced them or deleted their row. Nobody else can. */
-function eraseOutdated(store: BasicStore, { port, scheduler, sweeper }: RowIndex): void {
+function eraseOutdated({ port, scheduler, sweeper }: RowIndex): Round {
   /** By row, the registers in which this identity has an edit. */
   const ownEdits = new MultiMap<string>()
   /** The row of each register that has to be looked at. */
   const due = new Map<string, string>()
-  const sweep = (row: string, name: string): void => {
+  const sweep = (store: BasicStore, row: string, name: string): void => {
     const [base] = writesOf(store, name, (identity) => identity === port.identity).flatMap(partsOf)
     if (typeof base !== 'number') return ownEdits.delete(row, name)
     ownEdits.add(row, name)
@@ -47,9 +51,11 @@ function eraseOutdated(store: BasicStore, { port, scheduler, sweeper }: RowIndex
   }
   const round = {
     publish(): void {
+      const { store } = sweeper
+      if (store === undefined) return
       for (const [name, row] of [...due]) {
         due.delete(name)
-        sweep(row, name)
+        sweep(store, row, name)
       }
     }
   }
@@ -66,6 +72,7 @@ function eraseOutdated(store: BasicStore, { port, scheduler, sweeper }: RowIndex
   }
   port.watchRegisters(noteName)
   new SlicedJob(port.time, ignore).add(forEachEdit(port, noteName))
+  return round
 }
 
 function* forEachEdit(port: Port, visit: (name: string) => void): Work {

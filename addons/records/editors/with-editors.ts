@@ -61,7 +61,7 @@ export function withEditors<Input, Output>(
     openEditors(store, index, outer) {
       if (index.port.identity === null)
         throw misuse('withEditors needs a signed store, because everybody may edit every row of any other: pass the plain schema')
-      watchEdits(store, index)
+      watchEdits(index)
       return new Editors(store, outer, rules)
     }
   }

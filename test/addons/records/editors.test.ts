@@ -1,6 +1,7 @@
 /**
  * Tests rows of a signed store that other people may edit.
  */
+import { setImmediate } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { buildSync } from 'esbuild'
 import test from 'tape'
@@ -8,6 +9,7 @@ import { z } from 'zod'
 import { createStore, type Store } from '../../../index.js'
 import { asStored, records, signedRecords, withEditors } from '../../../addons/entries/records.js'
 import { Clock } from '../../support/clock.js'
+import { heapAfterGc } from '../../support/gc.js'
 import { refuses } from '../../support/thrown.js'
 import { World } from '../signed/graph/world.js'
 import { ann, bob, carl, eve, hostOf, link, Machine, meet } from '../signed/hosts.js'
@@ -195,6 +197,30 @@ test('erases the edits of a row that was deleted while its editor ran without th
   issuesOf(bobs.host)
   meet(clock, anns, bobs.host)
   t.equal(holdsText(anns, 'secret'), false)
+})
+
+test("frees each closed store of a host, as of a room, and erases an editor's text through the next", async (t) => {
+  const clock = new Clock()
+  const [anns, bobs] = [hostOf(clock, ann), hostOf(clock, bob)]
+  link(anns, bobs)
+  const id = issuesOf(anns).insert({ title: 'Fire', team: [bob.id], state: 'open' })
+  clock.run(500)
+  const visit = async (use: (store: Store) => unknown): Promise<WeakRef<Store>> => {
+    const store = createStore({ gossip: bobs.core })
+    use(store)
+    clock.run(500)
+    const closed = store.close()
+    clock.run(500)
+    await closed
+    return new WeakRef(store)
+  }
+  const first = await visit((store) => issuesOf(store).update(id, { state: 'secret' }))
+  issuesOf(anns).delete(id)
+  clock.run(500)
+  await visit(issuesOf)
+  await setImmediate()
+  heapAfterGc()
+  t.deepEqual([first.deref() === undefined, holdsText(anns, 'secret'), holdsText(bobs, 'secret')], [true, false, false])
 })
 
 test('leaves the code for editors out of a bundle that has none', async (t) => {
