@@ -6,7 +6,7 @@ import { useEffect, useState } from 'react'
 import { Chat } from './chat.jsx'
 import { Todos } from './todos.jsx'
 import { OldOwner } from './upgrade-rows.jsx'
-import { ask, askPub, Invitation, remove, sentenceOf, tell, textOf } from './widgets.jsx'
+import { ask, askPub, deleteDrafts, Invitation, remove, sentenceOf, tell, textOf } from './widgets.jsx'
 
 export function Group({ groups, group, percent, store, user, show, newLink }) {
   const title = useValue(store.register('title'))
@@ -51,7 +51,7 @@ function Members({ groups, group, newLink }) {
   const { id, link, ticket, state, isOwner } = group
   const leave = async () => {
     if (await ask('Leave the group?', 'This device forgets the group.', 'Leave'))
-      await remove((options) => groups.leave(id, options))
+      await remove((options) => groups.leave(id, options).then(() => deleteDrafts(id)))
   }
   return (
     <section className="card" aria-label="Members">

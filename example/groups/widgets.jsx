@@ -10,14 +10,14 @@ addEventListener('click', (event) => {
   event.stopPropagation()
 }, { capture: true })
 
-/** Passes the entered text to `onText`. If that fails, the text is put back. The tab keeps a draft for each `scope`. */
+/** Passes the entered text to `onText`. If that fails, the text is put back. The device keeps a draft for each `scope`. */
 export function Form({ label, scope = '', button, onText, ...field }) {
-  const [draft, setDraft] = useStored(`draft ${label} ${scope}`, sessionStorage)
+  const [draft, setDraft] = useStored(`draft ${scope} ${label}`)
   async function submit(event) {
     event.preventDefault()
     const text = event.target.elements.text.value.trim().normalize()
-    setDraft('')
     try {
+      setDraft('')
       if (text !== '') await onText(text)
     } catch (error) {
       tell(error)
@@ -38,6 +38,11 @@ export function Form({ label, scope = '', button, onText, ...field }) {
       <button className="primary">{button}</button>
     </form>
   )
+}
+
+/** Deletes the drafts of one `scope`, or all drafts. */
+export function deleteDrafts(scope = '') {
+  for (const name of Object.keys(localStorage)) if (name.startsWith(`draft ${scope}`)) localStorage.removeItem(name)
 }
 
 export function Waiting({ title, children }) {
@@ -72,11 +77,11 @@ export function Invitation({ link }) {
 }
 
 /** Like `useState`, for a text that outlasts a reload. */
-export function useStored(key, storage = localStorage) {
-  const [value, setValue] = useState(() => storage.getItem(key))
+export function useStored(key) {
+  const [value, setValue] = useState(() => localStorage.getItem(key))
   const store = (next) => {
     setValue(next)
-    storage.setItem(key, next)
+    localStorage.setItem(key, next)
   }
   return [value, store]
 }

@@ -166,7 +166,9 @@ test('keeps the chat in view when the list is long, and tells two people of one 
   t.ok(await pictures(ann, 'groups-long-list'), 'the page fits 360 px')
 })
 
-test("keeps each group's drafts through a reload, until they are sent or the user logs out", { skip }, async (t) => {
+const storedTexts = (page: Page): Promise<string> => page.evaluate('JSON.stringify([localStorage, sessionStorage])')
+
+test("keeps each group's drafts through a reload, until they are sent or the user leaves the group", { skip }, async (t) => {
   const ann = await opened(t, (await startExample(t, 'groups')).url)
   const message = ann.getByRole('textbox', { name: 'Message' })
   await enter(ann, 'Your name', 'Ann')
@@ -180,10 +182,27 @@ test("keeps each group's drafts through a reload, until they are sent or the use
   await lists(ann, 'Clock')
   t.equal(await message.inputValue(), 'Shall we')
   t.equal(await ann.getByRole('textbox', { name: 'New item' }).inputValue(), '')
-  await press(ann, 'Log out')
-  await confirm(ann, 'Log out')
-  await says(ann, 'Welcome')
-  t.equal(await ann.evaluate('sessionStorage.length'), 0)
+  await press(ann, 'Leave')
+  await confirm(ann, 'Leave')
+  await until('the draft is deleted', async () => !(await storedTexts(ann)).includes('Shall we'))
+})
+
+test('leaves no draft to the next user when a tab was on another page during the logout', { skip }, async (t) => {
+  const { url } = await startExample(t, 'groups')
+  const away = await opened(t, url)
+  await enter(away, 'Your name', 'Ann')
+  await create(away, 'Chess')
+  await says(away, 'In sync')
+  for (const name of ['New group', 'New item', 'Message']) await away.getByRole('textbox', { name }).fill('Surprise for Eve')
+  await away.goto('about:blank')
+  const tab = await away.context().newPage()
+  await tab.goto(url)
+  await press(tab, 'Log out')
+  await confirm(tab, 'Log out')
+  await enter(tab, 'Your name', 'Eve')
+  await away.goBack()
+  t.equal(await away.getByRole('textbox', { name: 'New group' }).inputValue(), '')
+  t.doesNotMatch(await storedTexts(away), /Surprise|Ann/)
 })
 
 test('keeps the chat when the owner frees space while the pub is stopped', { skip }, async (t) => {
