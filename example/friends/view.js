@@ -221,12 +221,8 @@ export class View {
     return link({ by: identity }, { className: 'name', title: identity, dir: 'auto' }, this.#nameOf(identity))
   }
 
-  #blockedName(identity) {
-    return this.distances.get(identity) === -1 ? this.notes.get(`blocked ${identity}`) : null
-  }
-
   #nameOf(identity) {
-    const name = this.read(this.app.nameOf(identity)) ?? this.#blockedName(identity) ?? ''
+    const name = this.read(this.app.nameOf(identity)) ?? this.notes.get(`blocked ${identity}`) ?? ''
     return name.trim().slice(0, 40) || identity.slice(0, 9)
   }
 }

@@ -6,7 +6,7 @@ import test, { type Test } from 'tape'
 import { holds, skip } from '../../support/chromium.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { startExample } from './example.js'
-import { answer, identityOf, join, landscape, post, press, pressAt, says, shows } from './friends.js'
+import { answer, identityOf, join, landscape, post, press, pressAt, says, shows, unfold } from './friends.js'
 import { doubleClick, picture } from './opened.js'
 
 async function club(t: Test): Promise<(name: string) => Promise<Page>> {
@@ -106,6 +106,38 @@ test('keeps the draft of a post, a reply and an edit through Escape and a reload
   await post(ann, 'A post')
   await ann.reload()
   t.deepEqual([await offered('Tent', 'Reply'), await offered('Tent', 'Edit'), await own.inputValue()], ['', 'Tent', ''])
+})
+
+test('keeps the dialog open at a double click, and keeps its draft when a phone closes it', { skip }, async (t) => {
+  const ann = await (await club(t))('Ann')
+  const dialog = ann.locator('#dialog-text')
+  await post(ann, 'Tent')
+  await ann.setViewportSize({ width: 360, height: 1400 }) // The button is then beside the dialog.
+  await doubleClick(ann.getByRole('button', { name: 'Reply' }), () => dialog.waitFor())
+  t.ok(await dialog.isVisible())
+  await dialog.fill('Half a reply')
+  await picture(ann, 'friends-phone-dialog')
+  await ann.getByRole('dialog').getByRole('button', { name: 'Later' }).click()
+  await pressAt(ann, 'Tent', 'Reply')
+  t.equal(await dialog.inputValue(), 'Half a reply')
+})
+
+test('leaves no draft to the next user when a tab was on another page while the account was deleted', { skip }, async (t) => {
+  const away = await (await club(t))('Ann')
+  const url = away.url()
+  await away.locator('#say textarea').fill('Surprise for Eve')
+  await away.goto('about:blank')
+  const tab = await away.context().newPage()
+  tab.on('dialog', (dialog) => void dialog.accept())
+  await tab.goto(url)
+  await says(tab, 'Up to date')
+  await unfold(tab)
+  await press(tab, 'Delete my account')
+  await says(tab, 'Your account is deleted')
+  await away.goBack()
+  await says(away, 'New here')
+  t.equal(await away.locator('#say textarea').inputValue(), '')
+  t.doesNotMatch(await away.evaluate('JSON.stringify(localStorage)'), /Surprise/)
 })
 
 test("shows the user's answer on a profile and under a hashtag when it answers a reply", { skip }, async (t) => {
