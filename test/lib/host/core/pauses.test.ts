@@ -149,6 +149,20 @@ test('scans a part of a large set in each turn when an audit repairs it', slow, 
   t.end()
 })
 
+test('scans no more in a turn when the audits of many peers ask at once', (t) => {
+  const clock = new MeteredClock()
+  const store = storeAt(clock, 'a')
+  repeat(6_000, (i) => store.set('s').add(`e${i}`))
+  const greeted = (i: number): FakePeer => new FakePeer(store.createStream()).hello(`p${i}`, { f: ['h'] })
+  const peers = Array.from({ length: 8 }, (_, i) => greeted(i).say({ a: { [store.replica.own.id]: 6_000 }, u: 0, y: true }))
+  clock.run(3_000)
+  const hashed = clock.calls(store.replica.audits?.of('set') as CellChecksums, 'positionOf')
+  for (const peer of peers) peer.say({ g: [0, 7], p: [['AA', '']] })
+  clock.run(100)
+  isSpread(t, hashed, 48_000, 15_000)
+  t.end()
+})
+
 test('writes a part of the expiries in each batch when many names expire', slow, (t) => {
   const clock = new MeteredClock()
   const shelf = new Shelf(new Chance(1))

@@ -9,6 +9,7 @@ import { ChecksumComparison } from '../../../../lib/protocol/audit/checksum-comp
 import { Network, type SimHost } from '../../../../addons/entries/sim.js'
 import { cellsOf, replicaOf } from '../../../../addons/sim/checks/check.js'
 import type { Change } from '../../../../lib/protocol/log/change.js'
+import { entriesIn } from '../../../sim/checks/peer-cost-bounds.js'
 import type { Message } from '../../../sim/link.js'
 import type { Host } from '../../../sim/host.js'
 import { met } from '../../../sim/world.js'
@@ -469,5 +470,19 @@ test('a reply has no more entries than a peer accepts', (t) => {
   // All 64 buckets under one address differ, and so does another bucket.
   const question = { n: [['A', 'junk-'.repeat(64)]], p: [['BB', 'placed']] }
   t.deepEqual(answered({ auditEntriesMax: 3 }, () => {}, question), [0, 3])
+  t.end()
+})
+
+test('keeps no more when a peer requests ever new spans in one audit', (t) => {
+  const { world, probe } = met({}, { f: ['h'] })
+  probe.say({ a: {}, y: true }).hear()
+  const sizes = Array.from({ length: 10 }, (_, round) => {
+    const replies = probe.say({ g: [0, 7], p: Array.from({ length: 200 }, (_, i) => [`${200 * round + i}.`, '']) }).hear()
+    t.ok(replies.some((reply) => 'd' in reply))
+    world.run(10)
+    probe.hear()
+    return entriesIn(probe.session)
+  })
+  t.ok((sizes.at(-1) as number) < 2 * (sizes[0] as number), sizes.join())
   t.end()
 })
