@@ -89,8 +89,7 @@ export class ImageEncoder {
       authors: [...this.#authors].map(([{ id }, { ordinaryBytes }]) => ({ id, ordinaryBytes })),
       ...ofNames,
       end: copy.end,
-      stampMax: this.#bodies.stampMax,
-      isTidy: true
+      stampMax: this.#bodies.stampMax
     })
   }
 

@@ -54,7 +54,7 @@ export function loadImage(replica: Replica, { pieces, runs }: Content, each: Eac
   blocks.forEach((piece, b) => countBlock(replica, piece, b << blockBits))
   replica.kind('register').witness?.(new RegisterWrite(summary.stampMax, null))
   loadSeals(replica, blocks)
-  const shortcuts = new StartupShortcuts(replica, summary.isTidy)
+  const shortcuts = new StartupShortcuts(replica)
   for (const piece of pieces) if (piece.type === 'scope' || piece.type === 'keys') shortcuts.addSorted(piece)
   const eachLater = watchingRemovals(log.names, shortcuts, each)
   for (const [key, value] of entries) eachLater(key, value)

@@ -107,8 +107,6 @@ export type SummaryPiece = {
   hashKey: HashKey
   segments: number
   hasServerName: boolean
-  /** False if the image may have superseded cells, as one of 0.19.0 or older may. */
-  isTidy: boolean
 }
 
 /** The costs of emitting a block and its texts, in the steps of base/slices.ts. They include encrypting the piece. */

@@ -32,8 +32,8 @@ export class StartupShortcuts {
   readonly #cellCount: number
   readonly #end: number
 
-  /** Call it when the log holds exactly the image's cells. `isTidy` says that none of those is superseded. */
-  constructor(private readonly replica: Replica, private readonly isTidy: boolean) {
+  /** Call it when the log holds exactly the image's cells. */
+  constructor(private readonly replica: Replica) {
     this.#cellCount = replica.log.size
     this.#end = replica.log.end
   }
@@ -53,7 +53,6 @@ export class StartupShortcuts {
 
   /** The names that may be empty, or have superseded cells. Undefined if that may be any name. */
   doubtfulNames(): Name[] | undefined {
-    if (!this.isTidy) return undefined
     const { log } = this.replica
     // To list a name costs far more than to visit it in a pass over all names.
     const namesMax = Math.max(fewNamesMax, log.size / 16)
