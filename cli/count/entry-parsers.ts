@@ -106,13 +106,7 @@ class LineParser implements EntryParser {
     const line = this.joiner.take(record)
     const text = line === null ? null : textOf(line, this.decoder, this.plan)
     if (line === null || text === null) return { bytes: record.bytes, name: null }
-    if (!this.hasNewline && text.includes('\r')) throw onlyCarriageReturns()
-    if (this.isAtStart && format === 'auto' && jsonDocument.test(text)) {
-      const filter = text.includes('[') ? "'.[]'" : '.'
-      const advice = `use \`jq -c ${filter} FILE | pull-gossip count\`, or --format text to count its lines`
-      throw new Failure(`this is a JSON array or indented JSON, and count needs one object a line; ${advice}.`, exits.usage)
-    }
-    this.isAtStart &&= text.trim() === ''
+    this.checkForm(text)
     if (by === null) return { bytes: line.bytes, name: this.names.all }
     if (text.trim() === '') return { bytes: line.bytes, name: null }
     const fields = directiveFields(text)
@@ -129,6 +123,17 @@ class LineParser implements EntryParser {
     // The writer may be in the middle of the first line.
     if (this.hasNewline || isFinal) notes.noteField(value !== null)
     return { bytes: line.bytes, name: this.names.of(value) }
+  }
+
+  /** @throws Failure if a line shows that the input does not have one entry on each line. */
+  private checkForm(text: string): void {
+    if (!this.hasNewline && text.includes('\r')) throw onlyCarriageReturns()
+    if (this.isAtStart && this.plan.format === 'auto' && jsonDocument.test(text)) {
+      const filter = text.includes('[') ? "'.[]'" : '.'
+      const advice = `use \`jq -c ${filter} FILE | pull-gossip count\`, or --format text to count its lines`
+      throw new Failure(`this is a JSON array or indented JSON, and count needs one object a line; ${advice}.`, exits.usage)
+    }
+    this.isAtStart &&= text.trim() === ''
   }
 
   private declaredValue(text: string, column: number): string | null {
