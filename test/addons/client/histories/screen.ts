@@ -8,7 +8,13 @@ import type { Entry, Kind } from './ledger.js'
 import { kinds, names, type Stage } from './stage.js'
 import type { Tab } from './tab.js'
 
-type Handle = { name: string; value: unknown; read(): { coherent: boolean }; subscribe(listener: () => void): () => void }
+type Handle<T = unknown> = {
+  name: string
+  value: T
+  valueSoFar: T
+  read(): { coherent: boolean }
+  subscribe(listener: () => void): () => void
+}
 
 type Row = readonly [name: string, value: unknown]
 
@@ -57,11 +63,11 @@ export class Screen {
     this.#views.get(topic)?.stop()
     if (this.#views.delete(topic)) return
     const stop = topic.handle.subscribe(() => {
-      view.told = topic.handle.value
+      view.told = shownBy(topic.handle)
       // The client's events about the same answer come first.
       queueMicrotask(() => this.tab.isRunning && this.#views.get(topic) === view && this.#judge(view))
     })
-    const begun = { stop, since: now, writesBefore: ledger.all.length, told: topic.handle.value, untoldAt: Infinity }
+    const begun = { stop, since: now, writesBefore: ledger.all.length, told: shownBy(topic.handle), untoldAt: Infinity }
     const view: View = { ...topic, ...begun, shown: [], seen: new Set(), difference: null, differsAt: now }
     this.#views.set(topic, view)
   }
@@ -112,7 +118,7 @@ export class Screen {
   }
 
   #checkListener(view: View): void {
-    const [{ now, script }, { name, value }] = [this.stage, view.handle]
+    const [{ now, script }, { name }, value] = [this.stage, view.handle, shownBy(view.handle)]
     const isTold = value === view.told || JSON.stringify(value) === JSON.stringify(view.told)
     view.untoldAt = isTold ? Infinity : Math.min(view.untoldAt, now)
     if (Math.max(view.untoldAt, this.tab.awakeAt) < now - 100 - 15 * script.storageMs)
@@ -184,6 +190,11 @@ export class Screen {
   }
 }
 
+/** A view may begin after the client's `ready`. Its `value` then throws until the hub has answered. */
+function shownBy<T>(handle: Handle<T>): T {
+  return handle.read().coherent ? handle.value : handle.valueSoFar
+}
+
 /** Returns a value as a client shows it. */
 export function valueAt(store: Store, kind: Kind, name: string): unknown {
   return kind === 'set' ? store.set(name).values().sort() : store[kind](name).value
@@ -196,12 +207,12 @@ function rowsAt(store: Store, kind: Kind): Row[] {
 function topicsOf(client: Client): Topic[] {
   const values = kinds.flatMap((kind) => names[kind].map((name): Topic => {
     const handle: Handle = client[kind](name)
-    const read = (): unknown => (kind === 'set' ? [...handle.value as string[]].sort() : handle.value)
+    const read = (): unknown => (kind === 'set' ? [...shownBy(handle) as string[]].sort() : shownBy(handle))
     return { handle, judged: { kind, rows: () => [[name, read()]] }, compare: (store) => [read(), valueAt(store, kind, name)] }
   }))
   const lists = (['counter', 'register'] as const).map((kind): Topic => {
     const handle = client.list(`${kind}/`, { kind })
-    const rows = (): Row[] => names[kind].map((name) => [name, handle.value.find((row) => row[0] === name)?.[1]])
+    const rows = (): Row[] => names[kind].map((name) => [name, shownBy(handle).find((row) => row[0] === name)?.[1]])
     return { handle, judged: { kind, rows }, compare: (store) => [handle.value, rowsAt(store, kind)] }
   })
   const last = client.list('register/', { last: 2 })
