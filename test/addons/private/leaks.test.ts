@@ -155,12 +155,15 @@ test('names in a repair only boxes that the pub holds, also when the member filt
   for (const isFiltered of [false, true]) {
     const club = await Club.open()
     const [ann, pub] = [club.member('ann'), club.pub()]
-    const bob = club.member('bob', { authorize: () => ({ write: true, read: !isFiltered || (({ name }) => name !== 'own') }) })
+    const read = !isFiltered || (({ name }: { name: string }): boolean => name !== 'own')
+    const bob = club.member('bob', { authorize: () => ({ server: true, write: true, read }) })
     const countFor = (store: Store, name: string, minutes: number): void => {
       store.counter(name).increment(1, { expire: store.now() + minutes * 60_000 })
     }
-    countFor(bob, 'guests', 60)
-    club.visit(bob, pub)
+    // Bob drops Cyd's count while he is away. He would keep one of his own, and need no repair.
+    const cyd = club.member('cyd')
+    countFor(cyd, 'guests', 60)
+    for (const member of [cyd, bob]) club.visit(member, pub)
     countFor(ann, 'guests', 600)
     club.connect(ann, pub)
     club.clock.run(2 * 3_600_000)
