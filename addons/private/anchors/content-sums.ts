@@ -95,10 +95,6 @@ export class ContentSums implements LogChecksums {
     if (change.arrival <= this.#counted) this.of(change.name.kind)?.subtract(change, false)
   }
 
-  addAgain(change: Change): void {
-    if (change.arrival <= this.#counted) this.of(change.name.kind)?.put(change)
-  }
-
   empty(name: Name): void {
     this.of(name.kind)?.empty(name)
   }
@@ -132,6 +128,6 @@ export class ContentSums implements LogChecksums {
   }
 
   private newSums(): CellChecksums {
-    return new CellChecksums(minuteMs, () => 0, (change) => this.replica.lifetimes.isOfEarlierUse(change))
+    return new CellChecksums(minuteMs, () => 0, (change, start) => this.replica.lifetimes.isOfEarlierUse(change, start))
   }
 }

@@ -42,6 +42,8 @@ type ExpiringSum = Counted & {
   expire: Expire
   /** Whether it includes the hash of that expiry (`isExpiryCompared`). */
   hasEnd: boolean
+  /** The start of the use whose cells it includes (`Expiry.lastStart`). */
+  start: number
   /** The value of `pass` when `bodies` was computed. */
   pass: number
 }
@@ -79,7 +81,8 @@ export class CellChecksums {
     readonly spanMs: number,
     /** Returns a hash of a cell's value. */
     private readonly hashValue: (change: Change) => number,
-    private readonly isLeftOut: (change: Change) => boolean
+    /** Whether a cell does not count if the last use of its name has that start. */
+    private readonly isLeftOut: (change: Change, start: number) => boolean
   ) {}
 
   /**
@@ -158,7 +161,7 @@ export class CellChecksums {
     let left = max
     for (let expiry = this.moved.at(-1); expiry !== undefined; expiry = this.moved.at(-1)) {
       this.unlist(expiry)
-      left -= moveCells + this.move(expiry, countedTo, valuesTo)
+      left -= moveCells + this.moveStart(expiry, countedTo, valuesTo) + this.move(expiry, countedTo, valuesTo)
       if (left <= 0) break
     }
     return left
@@ -191,7 +194,8 @@ export class CellChecksums {
   cell(change: Change, hasValue: boolean): Counted {
     const { name, part, author, seq } = change
     const position = this.positionOf(name, part)
-    if (this.isLeftOut(change)) return { position, low: 0, high: 0, bodies: 0, cells: 0, touched: 0 }
+    const start = (name.expiry?.counted as ExpiringSum | null | undefined)?.start ?? 0
+    if (this.isLeftOut(change, start)) return { position, low: 0, high: 0, bodies: 0, cells: 0, touched: 0 }
     const lanes = author.lanes ??= lanesOf(author.id)
     const low = lowOf(position, lanes, seq)
     const high = highOf(position, lanes, seq)
@@ -224,8 +228,13 @@ export class CellChecksums {
 
   private partOf(expiry: Expiry): ExpiringSum {
     // Object.assign is used because V8 takes microseconds to spread an object and add fields.
-    const part =
-      (expiry.counted ??= Object.assign(emptyPart(), { position: 0, expire: null, hasEnd: false, pass: 0 })) as ExpiringSum
+    const part = (expiry.counted ??= Object.assign(emptyPart(), {
+      position: 0,
+      expire: null,
+      hasEnd: false,
+      start: 0,
+      pass: 0
+    })) as ExpiringSum
     // Discard a sum of values from an earlier pass.
     if (part.pass !== this.pass) part.bodies = 0
     part.pass = this.pass
@@ -257,6 +266,20 @@ export class CellChecksums {
     const part = this.partOf(expiry)
     if (sign === 1) part.hasEnd = isExpiryCompared(expiry.name)
     if (part.expire !== null && part.hasEnd) this.count(expiry.name, this.end(expiry.name, part.expire), sign)
+  }
+
+  /** Counts the cells of a name's present last use, in place of those of the earlier one. Returns the number of visited cells. */
+  private moveStart(expiry: Expiry, countedTo: number, valuesTo: number): number {
+    const [{ name, lastStart }, part] = [expiry, this.partOf(expiry)]
+    if (part.start === lastStart) return 0
+    const cells = name.someCells(
+      Infinity,
+      (cell) => cell.arrival <= countedTo && this.isLeftOut(cell, part.start) !== this.isLeftOut(cell, lastStart)
+    )
+    for (const cell of cells) this.subtract(cell, cell.arrival <= valuesTo)
+    part.start = lastStart
+    for (const cell of cells) this.count(name, this.cell(cell, cell.arrival <= valuesTo), 1)
+    return name.size
   }
 
   /**

@@ -4,8 +4,10 @@
  * An ended use stays as long as an expired name would, because a write that joins it to the next use may still
  * arrive. It goes sooner if three uses have ended, or if the store is full.
  */
+import { countBefore } from '../../base/binary-search.js'
 import { readQuoted } from '../kinds/counter-markers.js'
 import type { Change } from '../log/change.js'
+import { momentOf } from '../log/expire-time.js'
 import type { Expiry } from '../log/name-expiry.js'
 import type { Name } from '../log/names.js'
 import { oldestStartOf, outlasts, startOf, type Use, type Uses } from '../log/uses.js'
@@ -15,7 +17,7 @@ import type { Replica } from './replica.js'
 /** A name keeps at most so many uses before the one that it shows. */
 const endedUsesMax = 2
 
-/** The same for uses with unsent writes (unsent-writes.ts). Each new use visits all cells of its name. */
+/** The same for uses with unsent writes (unsent-writes.ts). */
 const unsentUsesMax = 1_000
 
 /** When a use of a name is over, by default the oldest; `Infinity` unless the name shows a later one. */
@@ -38,18 +40,40 @@ export function wholeSince(replica: Replica, name: Name): number {
   return startOf(name) === undefined ? Math.floor(clock()) : expiry.uses.list.find(isWhole)?.from ?? 0
 }
 
-/** When the oldest use of a name may be dropped. Ask again when the use that the name shows has ended. */
-export function dropAtOf(replica: Replica, expiry: Expiry): number {
-  // The cell that joins a use to the next one may follow those that have just arrived.
-  const dueAt = Math.max(overAtOf(replica, expiry), expiry.uses?.list[0]?.heardAt ?? 0)
-  return replica.clockSetback.dropAt(dueAt + replica.limits.skewMsMax)
+/**
+ * Whether this host may lack adds of a set's uses from the start `since` on, although its vector covers them. That is so if it
+ * may have dropped some before it got the set again. It cannot learn that it has all of them back: any peer may keep one alive.
+ */
+export function mayLackAdds({ clockSetback, limits }: Replica, name: Name, since: number): boolean {
+  const { expiry } = name
+  if (expiry === null) return false
+  // The journal tells neither which names were dropped, nor how long the set's first cell took to arrive.
+  const lostTo = Math.max(expiry.lostTo, Math.min(clockSetback.loadedOverAt, expiry.since - limits.skewMsMax))
+  return since < lostTo && (since > 0 || name.someCells(1, ({ expire }) => momentOf(expire) <= lostTo).length > 0)
 }
 
-/** Drops up to `max` cells of the oldest use of a name, which must have ended. Returns how many. */
-export function dropOldestUse(replica: Replica, expiry: Expiry, max: number): number {
+/** When a use of a name may be dropped, if that is put off by `delayMs`. */
+function useDropAt(replica: Replica, expiry: Expiry, index: number, delayMs = 0): number {
+  // The cell that joins a use to the next one may follow those that have just arrived.
+  const dueAt = Math.max(overAtOf(replica, expiry, index), expiry.uses?.list[index]?.heardAt ?? 0)
+  return replica.clockSetback.dropAt(dueAt + replica.limits.skewMsMax + delayMs)
+}
+
+/**
+ * When to drop the oldest uses of a name. Ask again when the use that the name shows has ended.
+ *
+ * A drop visits all cells of the name. So it waits a millisecond for each, and then takes all uses that are due.
+ */
+export function dropAtOf(replica: Replica, expiry: Expiry): number {
+  return useDropAt(replica, expiry, 0, expiry.name.size)
+}
+
+/** Drops up to `max` cells of so many of a name's oldest uses, which must have ended. Returns the number of dropped cells. */
+export function dropUses(replica: Replica, expiry: Expiry, count: number, max = Infinity): number {
+  if (count === 0) return 0
   const { clock, clockSetback, lifetimes, sessions, writer } = replica
-  const [{ name }, { to }] = [expiry, (expiry.uses as Uses).list[0] as Use]
-  const overAt = Math.min(overAtOf(replica, expiry), clock())
+  const [{ name }, { to }] = [expiry, (expiry.uses as Uses).list[count - 1] as Use]
+  const overAt = Math.min(overAtOf(replica, expiry, count - 1), clock())
   // A box without an expiry may be the quote of a later use.
   const dropped = name.someCells(max, (cell) => !outlasts(cell, to) && lifetimes.startOf(cell) < to)
   sessions.fastClocks.dropped(to, overAt)
@@ -59,7 +83,7 @@ export function dropOldestUse(replica: Replica, expiry: Expiry, max: number): nu
     replica.drop(cell, true)
   }
   if (dropped.length < max) {
-    lifetimes.forgetOldestUse(expiry)
+    lifetimes.forgetUses(expiry, count)
     dropStrayQuotes(replica, name)
   }
   return dropped.length
@@ -72,22 +96,29 @@ export function canFollow({ expiry }: Name, start = 0): boolean {
 
 /** Call before a cell without a start is stored. It must not join an earlier use that has a start, and is over. */
 export function dropOverUses(replica: Replica, expiry: Expiry): void {
-  while (replica.clock() >= overAtOf(replica, expiry) && expiry.uses?.list[0]?.from !== 0)
-    dropOldestUse(replica, expiry, Infinity)
+  const list = expiry.uses?.list ?? []
+  if (list[0]?.from !== 0)
+    dropUses(replica, expiry, countOldest(list, (index) => replica.clock() >= overAtOf(replica, expiry, index)))
 }
 
-/** Whether the oldest use of a name may go at that time. One without a start would swallow a value that begins without one. */
-export function canDropUse(replica: Replica, expiry: Expiry, at: number): boolean {
-  if (at < dropAtOf(replica, expiry)) return false
+/** How many of a name's oldest uses may go at that time. One without a start would swallow a value that begins without one. */
+export function countDueUses(replica: Replica, expiry: Expiry, at: number): number {
+  if (at < dropAtOf(replica, expiry)) return 0
   const { list } = expiry.uses as Uses
-  const { from, to } = list[0] as Use
-  return from === 0 || list.length - 1 > unsentUsesMax || !replica.unsent.keeps(expiry.name, to)
+  const due = list.slice(0, countOldest(list, (index) => at >= useDropAt(replica, expiry, index)))
+  const sent = countBefore(due, ({ from, to }) => from === 0 || !replica.unsent.keeps(expiry.name, to))
+  return Math.min(due.length, Math.max(sent, list.length - 1 - unsentUsesMax))
+}
+
+/** The number of uses before the first that fails a test. The last use must fail it. */
+function countOldest(list: readonly Use[], test: (index: number) => boolean): number {
+  return Math.max(0, list.findIndex((_, index) => !test(index)))
 }
 
 /** Call after a change was stored. If it has taken the space of ended uses (`Quota.exceeded`), they go now. */
 export function makeSpaceInName(replica: Replica, { author, name: { expiry } }: Change): void {
   if (expiry?.uses == null || replica.quota.fillOf(author) <= 1) return
-  while (overAtOf(replica, expiry) < Infinity) dropOldestUse(replica, expiry, Infinity)
+  dropUses(replica, expiry, countOldest(expiry.uses.list, (index) => overAtOf(replica, expiry, index) < Infinity))
 }
 
 /**

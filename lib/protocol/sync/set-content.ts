@@ -4,7 +4,8 @@
  * A store also writes removals that nobody has asked for, to keep a set small. Those leave all elements in the
  * set, and so do not count as removals. But one that reaches adds which this host lacks may remove anything.
  */
-import { addedOf, clearPart, isElementPart, reachOf, removedOf, seenOf, startIn } from '../kinds/set-body.js'
+import { addedOf, clearPart, isElementPart, keep, reachOf, removedOf, removesAdd, seenOf, startIn } from '../kinds/set-body.js'
+import { Reach } from '../kinds/set-reach.js'
 import { clearedIn, survives } from '../kinds/set-removal-lookup.js'
 import { includes, type SetKind } from '../kinds/set.js'
 import { planned, type Change } from '../log/change.js'
@@ -45,7 +46,7 @@ export function removalsOf(replica: Replica, { kind, author, text, part, body }:
   const name = !isElementPart(part) && replica.knowsKind('set') ? replica.log.names.find('set', text) : undefined
   const clear = name && kind.decode(body, part)
   if (name === undefined || name.isEmpty || clear === undefined) return null
-  if (!keepsRemoving(clear, name.find(author, part))) return null
+  if (!keepsRemoving(replica, clear, name.find(author, part))) return null
   // A host need not have sent the own adds that it has removed again.
   const isItsOwn = (id: string): boolean => id.startsWith(`${author.host}~`) && id !== replica.own.id
   const isKnown = (id: string, seq: Seq): boolean => isItsOwn(id) || seq <= knownUpto(replica, name, id)
@@ -59,11 +60,20 @@ export function removalsOf(replica: Replica, { kind, author, text, part, body }:
 
 /**
  * Whether a clear removes all that its author's earlier one did. That may have replaced the removals of others, which
- * a peer that is away still needs. A host leaves out the adds of uses that it has dropped.
+ * a peer that is away still needs.
+ *
+ * A host leaves out the uses that it has dropped, which may include that of the earlier clear. And if old adds have come back,
+ * it spares those that the earlier clear had left alone by its `from`.
  */
-function keepsRemoving(clear: unknown, earlier: Change | undefined): boolean {
+function keepsRemoving({ clock, limits, log }: Replica, clear: unknown, earlier: Change | undefined): boolean {
   if (earlier?.part !== clearPart || includes(clear, earlier)) return true
-  return earlier.name.expiry !== null && reachOf(clear).from !== reachOf(earlier.body).from
+  const [{ from, spared }, { name, body }] = [reachOf(clear), earlier]
+  if (name.expiry === null || from > clock() + limits.skewMsMax) return false
+  if (!outlasts(earlier, from)) return true
+  const isLeftAlone = (add: Change | undefined): boolean => add?.name.row === name.row && !removesAdd(body, add)
+  const others = [...spared].map(([id, seqs]) => [id, seqs.filter((seq) => !isLeftAlone(log.author(id)?.liveAt(seq)))] as const)
+  const reach = new Reach(from <= startIn(body) ? 0 : from, new Map(others))
+  return includes(keep(0, removedOf(clear), seenOf(clear), 0, reach), earlier)
 }
 
 /** The seq up to which no add of an author is still to come. */

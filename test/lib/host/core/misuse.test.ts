@@ -226,6 +226,7 @@ const inner = new Set([
   'noteListener',
   'keepersOf',
   'clearReplacedSoon',
+  'isFilling',
   'hasCellsAside',
   'expectPeer',
   'expectByStream',

@@ -3,6 +3,8 @@
  */
 import test from 'tape'
 import { link, type Store, type Write } from '../../../../index.js'
+import { Chance } from '../../../../addons/sim/chance.js'
+import { Shelf } from '../../../../addons/sim/journal.js'
 import { Clock } from '../../../support/clock.js'
 import { storeAt } from '../../../support/stores.js'
 import { thrown } from '../../../support/thrown.js'
@@ -65,6 +67,93 @@ for (const [what, remove] of Object.entries(removals)) {
     })
   }
 }
+
+/** A laptop adds `offline`, which only `keeper` receives. It drops the set, and gets the other elements back from the hub. */
+function partialReturn(restarts: boolean) {
+  const [clock, shelf] = [new Clock(), new Shelf(new Chance(1))]
+  const options = { limits: { pingMs: 10 * minute, timeoutMs: hour, elementsMax: 400 }, audit: false }
+  const start = (): Store => storeAt(clock, 'laptop', { ...options, journal: shelf.open(clock) })
+  const [hub, keeper] = [storeAt(clock, 'hub', options), storeAt(clock, 'keeper', options)]
+  const add = (store: Store, element: string): boolean => store.set('s').add(element, { expire: clock.date() + 20 * minute })
+  const meet = (a: Store, b: Store): void => {
+    const cut = link(a, b)
+    clock.run(5_000)
+    cut()
+  }
+  const churn = (store: Store, count: number): void => {
+    for (let i = 0; i < count; i += 1) {
+      add(store, `${i}`)
+      store.set('s').delete(`${i}`)
+    }
+  }
+  let laptop = start()
+  add(hub, 'hub')
+  meet(laptop, hub)
+  add(laptop, 'offline')
+  meet(laptop, keeper)
+  // A host without any peer keeps its expired cells.
+  const cut = link(laptop, storeAt(clock, 'other', options))
+  for (let i = 0; i < 4; i += 1) {
+    clock.run(15 * minute)
+    for (const store of [hub, keeper]) add(store, store.host)
+  }
+  cut()
+  meet(laptop, hub)
+  if (restarts) {
+    void laptop.close()
+    clock.run(5_000)
+    laptop = start()
+  }
+  return { clock, hub, keeper, laptop, meet, churn }
+}
+
+for (const restarts of [false, true]) {
+  test(`keeps an element when a host that has dropped it gets the others back, ${restarts ? 'restarts, ' : ''}and deletes many`, (t) => {
+    const { keeper, laptop, meet, churn } = partialReturn(restarts)
+    t.deepEqual(values(laptop), ['hub'])
+    churn(laptop, 199)
+    meet(laptop, keeper)
+    t.deepEqual(values(keeper), ['hub', 'keeper', 'offline'])
+    t.end()
+  })
+}
+
+test('keeps the cells of a set bounded at a host that has dropped it and got it back', (t) => {
+  const { laptop, churn } = partialReturn(false)
+  churn(laptop, 2_000)
+  t.ok(laptop.statistics().cells < 400, `${laptop.statistics().cells} cells`)
+  t.end()
+})
+
+test('compacts a set that is older than a new host, also after that host has dropped other names', (t) => {
+  const { clock, hub, churn } = partialReturn(false)
+  const fresh = storeAt(clock, 'fresh', { limits: { pingMs: 10 * minute, timeoutMs: hour } })
+  link(fresh, hub)
+  clock.run(5_000)
+  fresh.set('s').extend(clock.date() + 2 * hour)
+  fresh.counter('n').increment(1, { expire: clock.date() + minute })
+  clock.run(hour)
+  churn(fresh, 100)
+  t.ok(fresh.statistics().cells < 40, `${fresh.statistics().cells} cells`)
+  t.end()
+})
+
+test('compacts a set after a restart when it has dropped only other names', (t) => {
+  const [clock, shelf] = [new Clock(), new Shelf(new Chance(1))]
+  const first = storeAt(clock, 'α', { journal: shelf.open(clock) })
+  first.set('s').add('stays', { expire: clock.date() + 24 * hour })
+  first.counter('n').increment(1, { expire: clock.date() + minute })
+  clock.run(hour)
+  void first.close()
+  clock.run(5_000)
+  const store = storeAt(clock, 'α', { journal: shelf.open(clock) })
+  for (let i = 0; i < 100; i += 1) {
+    store.set('s').add(`${i}`)
+    store.set('s').delete(`${i}`)
+  }
+  t.ok(store.statistics().cells < 40, `${store.statistics().cells} cells`)
+  t.end()
+})
 
 test('keeps elements cleared when their host clears the set again after it has expired', (t) => {
   const { hub, add, heal } = split(10, (store) => store.set('s').clear())

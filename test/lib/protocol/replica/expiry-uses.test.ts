@@ -9,6 +9,7 @@ import { Network } from '../../../../addons/sim/network.js'
 import { Clock } from '../../../support/clock.js'
 import { FakePeer, join, storeAt } from '../../../support/stores.js'
 import { thrown } from '../../../support/thrown.js'
+import { visitsOf } from '../../../support/work.js'
 
 const [second, minute, hour, day] = [1_000, 60_000, 3_600_000, 86_400_000]
 const pings = { pingMs: minute, timeoutMs: 5 * minute }
@@ -488,26 +489,76 @@ test('brings no ended use back when it deletes a counter whose next use has not 
   t.end()
 })
 
-test('keeps all counts of a host that gets an earlier total of its own back, and counts again', (t) => {
+for (const restarts of [false, true]) {
+  test(`keeps all counts of a host that gets an earlier total of its own back, ${restarts ? 'restarts, ' : ''}and counts again`, (t) => {
+    const net = new Net()
+    let host = net.start('host')
+    const [early, late] = [net.start('early'), net.start('late')]
+    // A host that is cut off from all would keep its counts.
+    net.dial(host, net.start('other'))
+    const [cutEarly, cutLate] = [net.dial(early, host), net.dial(late, host)]
+    net.count(host, 3)
+    cutEarly()
+    net.count(host, 1_000)
+    cutLate()
+    for (let i = 0; i < 5; i += 1) {
+      net.count(early, 1)
+      net.keepAlive(late, 1)
+    }
+    net.dial(early, host)
+    if (restarts) {
+      net.stop(host)
+      host = net.start('host')
+      net.dial(early, host)
+    }
+    net.count(host, 1)
+    net.dial(late, host)
+    t.deepEqual(valuesOf(host, early, late), [1_014, 1_014, 1_014])
+    t.end()
+  })
+}
+
+test('keeps one cell when it restarts between its counts, and a peer keeps the counter alive', (t) => {
   const net = new Net()
-  const [host, early, late] = [net.start('host'), net.start('early'), net.start('late')]
-  // A host that is cut off from all would keep its counts.
-  net.dial(host, net.start('other'))
-  const [cutEarly, cutLate] = [net.dial(early, host), net.dial(late, host)]
-  net.count(host, 3)
-  cutEarly()
-  net.count(host, 1_000)
-  cutLate()
-  for (let i = 0; i < 5; i += 1) {
-    net.count(early, 1)
-    net.keepAlive(late, 1)
+  const hub = net.start('hub')
+  for (let start = 0; start < 4; start += 1) {
+    const edge = net.start('edge')
+    net.dial(edge, hub)
+    net.count(edge, 1)
+    net.keepAlive(hub, 3)
+    net.stop(edge)
   }
-  net.dial(early, host)
-  net.count(host, 1)
-  net.dial(late, host)
-  t.deepEqual([host, early, late].map((store) => store.counter('n').value), [1_014, 1_014, 1_014])
+  t.deepEqual([valuesOf(hub), cellsOf(hub)], [[16], [2]])
   t.end()
 })
+
+const floods: Record<string, (i: number, count: number) => [start: number, expire: number]> = {
+  'one after the other': (i) => [10 * i, 10 * i + 5],
+  'that have ended': (i) => [10 * i - minute, 10 * i + 5 - minute],
+  'and then joins them': (i, count) =>
+    2 * i < count ? [10 * i - minute, 10 * i + 5 - minute] : [10 * (count - i - 1) - minute, minute]
+}
+
+for (const [how, spanOf] of Object.entries(floods)) {
+  test(`does work in proportion to the uses of a counter when a peer sends many ${how}`, (t) => {
+    const [few, many] = [100, 400].map((count) => {
+      const clock = new Clock()
+      const [store, now] = [storeAt(clock, 'hub', { limits: pings }), clock.date()]
+      const peer = new FakePeer(store.createStream()).hello('eve').say({ a: {}, y: true })
+      return visitsOf(() => {
+        for (let seq = 1; seq <= count; seq += 1) {
+          const [start, expire] = spanOf(seq - 1, count)
+          const cell = { q: [seq], n: ['n'], p: [`@${now + start}.${seq}`], c: [1], e: [now + expire] }
+          peer.say({ s: seq === 1 ? [1, 'eve~1'] : 1, k: 'counter', ...cell })
+        }
+        t.deepEqual(cellsOf(store), [count])
+        clock.run(2 * minute)
+      })
+    }) as [number, number]
+    t.ok(many < 6 * few, `${few} and ${many} visits`)
+    t.end()
+  })
+}
 
 test('extends a counter when a peer whose clock is ahead has begun a later use', (t) => {
   const net = new Net()

@@ -177,6 +177,41 @@ test('keeps a removal for a peer that is away when a visitor compacts it, and th
   t.end()
 })
 
+test('keeps a removal for a peer that is away when a visitor exempts the removed add from its compaction', (t) => {
+  const { clock, hub, visit } = hubWith((user) => ({ sets: true, expire: true, write: () => user === 'away' }))
+  const [away, start] = [storeAt(clock, 'away'), clock.date()]
+  const [expire, removed] = [start + 600_000, { [hub.replica.own.id]: 2 }]
+  hub.set('s').add('removed', { expire })
+  visit(away)()
+  hub.set('s').delete('removed')
+  const eve = fakePeer(hub, 'eve').say({ ...said('eve~1', 1, [1, '', [0, removed, {}, start, start]]), e: [expire] })
+  clock.run(100)
+  t.notOk(JSON.stringify(hub.explain('s')).includes('=removed'))
+  eve.say({ ...said('eve~1', 1, [2, '', [0, removed, {}, start, expire]]), e: [expire], s: 1 })
+  eve.say({ ...said('eve~1', 1, [3, '', [0, { 'eve~1': 1 }, {}, start, start - 1]]), e: [expire], s: 1 })
+  clock.run(100)
+  visit(away)
+  t.deepEqual([values(hub), values(away)], [[], []])
+  t.end()
+})
+
+test('accepts the compactions of a visitor that has dropped the set and started it again', (t) => {
+  const { clock, hub, visit, refused } = hubWith((user) => ({ ...ownElements(user), expire: true }))
+  const ann = storeAt(clock, 'ann')
+  for (let use = 0; use < 2; use += 1) {
+    ann.set('s').add('ann', { expire: clock.date() + 600_000 })
+    const cut = visit(ann)
+    churn(ann, 40, () => clock.run(10))
+    cut()
+    for (let i = 0; i < 10; i += 1) {
+      hub.set('s').add('hub', { expire: clock.date() + 600_000 })
+      clock.run(300_000)
+    }
+  }
+  t.deepEqual([values(hub), refused], [['ann', 'hub'], []])
+  t.end()
+})
+
 const strangers: Record<string, [Rights, name: string]> = {
   'lacks the right sets': [{ write: () => false }, 's'],
   'may not read the set': [{ sets: true, read: () => false }, 's'],
