@@ -57,7 +57,7 @@ export const replicaMutations: readonly Mutation[] = [
   },
   {
     name: 'a name can be revived until it is dropped',
-    seed: 185,
+    seed: 212,
     history: 'mortal',
     patches: [replace('which phase a name is in', (real) =>
       function(name) {
