@@ -11,6 +11,7 @@ import type { Change } from '../../log/change.js'
 import type { Expire } from '../../log/expire-time.js'
 import { updateOf } from '../../log/row-names.js'
 import type { Seq } from '../../log/seq-set.js'
+import { endOfUse } from '../../log/uses.js'
 import { hashesMax, type Seal, type Seals } from '../../signed/seals.js'
 import type { Changes, Message } from '../../wire/message.js'
 import { unparsed } from '../../wire/unparsed-json.js'
@@ -174,7 +175,7 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
   const message: Changes = { s: introduce(author), k: kind.kind, q: [], n: [], c: [] }
   let i = 0
   let before = 0
-  for (const { seq, name: { text, expiry }, part, expire, body } of changes) {
+  for (const { seq, name, name: { text, expiry }, part, expire, body } of changes) {
     const wire = kind.encodeCompact === undefined ? kind.encodeText?.(body) ?? kind.encode(body, part) : kind.encodeCompact(body)
     // Most messages have one change, and V8 would allocate 17 slots at the first `push`.
     if (i === 0) {
@@ -187,7 +188,9 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
       message.c.push(wire)
     }
     // Send the latest known expiry too, so that the receiver does not expire the name too early.
-    const known = expiry?.expire ?? null
+    // A cell without an expiry gets the end of its use, or a peer that has dropped that use would count it in the next.
+    const isOfUse = expire === null && expiry?.uses != null && kind.startOf !== undefined
+    const known = isOfUse ? endOfUse(name, kind.startOf?.(part, body)) : expiry?.expire ?? null
     const end: Expire | [Expire, number] = known === null || known === expire ? expire : [expire, known]
     // Most changes need neither of these columns.
     if (message.p !== undefined || part !== '') (message.p ??= new Array<string>(i).fill('')).push(part)

@@ -570,3 +570,25 @@ test('extends a counter when a peer whose clock is ahead has begun a later use',
   t.deepEqual([host, fast].map((store) => store.counter('n').value), [2, 0])
   t.end()
 })
+
+for (const overMs of [10 * second, 70 * second]) {
+  test(`brings back no count without an expiry when a peer resends it ${overMs} ms after its use is over`, (t) => {
+    const net = new Net()
+    const [hub, ann] = [net.start('hub'), net.start('ann', { now: () => net.clock.date() - 50 * second })]
+    const { graceMs, skewMsMax } = hub.replica.limits
+    const overAt = net.clock.date() + 20 * minute + 2 * graceMs + skewMsMax
+    ann.counter('n').increment(500)
+    net.count(hub, 100)
+    const cut = net.dial(ann, hub)
+    net.clock.run(25 * minute)
+    net.count(hub, 1, 2 * minute)
+    cut()
+    ann.counter('n').increment(10, { expire: ann.now() + day })
+    hub.counter('n').increment(1, { expire: hub.now() + day })
+    net.clock.run(overAt + overMs - net.clock.date())
+    net.dial(ann, hub)
+    net.clock.run(5 * minute)
+    t.deepEqual(valuesOf(hub, ann), [12, 12])
+    t.end()
+  })
+}
