@@ -5,7 +5,7 @@ import { eventKind } from '../../lib/protocol/kinds/event.js'
 import type { Change } from '../../lib/protocol/log/change.js'
 import { latest, momentOf } from '../../lib/protocol/log/expire-time.js'
 import type { Expire } from '../../lib/protocol/log/expire-time.js'
-import { replicaOf } from './checks/check.js'
+import { replicaOf, useEndOf } from './checks/check.js'
 import type { SimHost } from './host.js'
 import type { Network } from './network.js'
 
@@ -55,13 +55,17 @@ function holdsOtherwise(here: SimHost, there: SimHost, network: Network): boolea
   return false
 }
 
-/** Whether clock skew allows that only some hosts have dropped a name, or created it again. */
-function mayBeDropping({ name: { kind, text } }: Change, { running, clock }: Network): boolean {
+/** Whether clock skew allows that only some hosts have dropped a cell, or created its name again. */
+function mayBeDropping(change: Change, { running, clock }: Network): boolean {
+  const { kind, text } = change.name
   let expire: Expire = null
   for (const host of running) expire = latest(expire, replicaOf(host.store).log.names.find(kind, text)?.expiry?.expire ?? null)
-  const { graceMs, skewMsMax } = replicaOf((running[0] as SimHost).store).limits
-  const past = clock.date() - momentOf(expire) - 2 * graceMs - skewMsMax
-  return past >= -skewMsMax && past <= 3 * skewMsMax
+  const replica = replicaOf((running[0] as SimHost).store)
+  const { graceMs, skewMsMax } = replica.limits
+  return [expire, useEndOf(replica, change)].some((end) => {
+    const past = clock.date() - momentOf(end) - 2 * graceMs - skewMsMax
+    return past >= -skewMsMax && past <= 3 * skewMsMax
+  })
 }
 
 export function describeDifference({ change: { author, seq, name, part }, at, lacking }: Difference): string {

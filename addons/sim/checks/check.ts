@@ -3,6 +3,7 @@
  *
  * The queries find the connected hosts, the cells of a host, and names near their expiry.
  */
+import { endOfUse } from '../../../lib/protocol/log/uses.js'
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
 import { eventKind } from '../../../lib/protocol/kinds/event.js'
 import type { Json } from '../../../lib/base/json.js'
@@ -29,8 +30,8 @@ export type Place = { author: string; kind: string; name: string }
  */
 export type Sparing = (place: Place) => boolean
 
-/** One cell of a host. `until` is the name's expiry as known to that host. */
-export type Cell = Place & { part: string; seq: number; body: Json; expire: Expire; until: Expire }
+/** One cell of a host. `until` is the name's expiry as known to that host, and `useEnd` is `useEndOf` there. */
+export type Cell = Place & { part: string; seq: number; body: Json; expire: Expire; until: Expire; useEnd: Expire }
 
 /** The default: no place is skipped. */
 export const none: Sparing = () => false
@@ -61,9 +62,26 @@ export function cellsOf(store: Store): Map<string, Cell> {
   return cells
 }
 
-function cellOf(replica: Replica, { author, name, part, seq, body, expire }: Change): Cell {
+/** The end of the use that a cell or a quote belongs to. Hosts drop each ended use as they drop an expired name. */
+export function useEndOf({ lifetimes }: Replica, change: Change): Expire {
+  const { name } = change
+  return endOfUse(name.twin?.markers === undefined ? name : name.twin, lifetimes.startOf(change))
+}
+
+function cellOf(replica: Replica, change: Change): Cell {
+  const { author, name, part, seq, body, expire } = change
   const [until, encoded] = [name.expiry?.expire ?? null, replica.kind(name.kind).encode(body, part)]
-  return { author: author.id, kind: name.kind, name: name.text, part, seq, expire, until, body: encoded }
+  return {
+    author: author.id,
+    kind: name.kind,
+    name: name.text,
+    part,
+    seq,
+    expire,
+    until,
+    useEnd: useEndOf(replica, change),
+    body: encoded
+  }
 }
 
 /** Groups the running hosts that are connected by links that are up and carry changes both ways. */
@@ -100,31 +118,34 @@ export class GroupExpiries {
 
   /** Whether a name has expired, or is about to, by any clock of the group. */
   mayHaveExpired(place: Place): boolean {
-    return this.oldest(place) > -slackMs
+    return this.oldest(this.expiryOf(place)) > -slackMs
   }
 
   /** Whether a name may be live at one host and expired at another, because their clocks differ. */
   mayReadDifferently(place: Place): boolean {
-    return this.oldest(place) > -slackMs && this.youngest(place) < slackMs
+    const end = this.expiryOf(place)
+    return this.oldest(end) > -slackMs && this.youngest(end) < slackMs
   }
 
-  /** Whether one host may have dropped a name, or allowed its reuse, while another has not. */
-  mayBeDropping(place: Place): boolean {
+  /** Whether one host may have dropped a cell, or allowed the reuse of its name, while another has not. */
+  mayBeDropping(cell: Cell): boolean {
     const { graceMs, skewMsMax } = this.limits
     const keptMs = 2 * graceMs + skewMsMax
-    return this.oldest(place) > keptMs - slackMs && this.youngest(place) < keptMs + 2 * skewMsMax + slackMs
+    return [this.expiryOf(cell), momentOf(cell.useEnd)].some((end) =>
+      this.oldest(end) > keptMs - slackMs && this.youngest(end) < keptMs + 2 * skewMsMax + slackMs
+    )
   }
 
   private get limits(): { graceMs: number; skewMsMax: number } {
     return replicaOf((this.hosts[0] as SimHost).store).limits
   }
 
-  private oldest(place: Place): number {
-    return Math.max(...this.hosts.map(({ now }) => now)) - this.expiryOf(place)
+  private oldest(end: number): number {
+    return Math.max(...this.hosts.map(({ now }) => now)) - end
   }
 
-  private youngest(place: Place): number {
-    return Math.min(...this.hosts.map(({ now }) => now)) - this.expiryOf(place)
+  private youngest(end: number): number {
+    return Math.min(...this.hosts.map(({ now }) => now)) - end
   }
 
   private expiryOf({ kind, name }: Place): number {

@@ -5,10 +5,11 @@
  * allowed. So a change counts only if it arrived first over this connection, and over no other
  * since.
  *
- * A change may go back in four cases:
+ * A change may go back in five cases:
  * - Once for each request or audit message that asks for it (echo-requests.ts).
  * - With a later expiry of its name, because the peer may have dropped the name meanwhile.
  * - Once on each connection if it expires, because a catch-up sends such a value whole (lib/protocol/sync/backlog/resends.ts).
+ * - Once more for each write that joins two uses of its value, because the peer may have dropped the earlier one.
  * - A marker that expires, because a host sends it to all peers once it has extended it (replica/sweep.ts).
  */
 import { latest, momentOf } from '../../../lib/protocol/log/expire-time.js'
@@ -33,8 +34,8 @@ import type { WireChange } from '../../../addons/sim/adversaries/message-reader.
 class LinkEnd {
   readonly came = new Map<string, Expire>()
   readonly brought = new Map<string, Expire>()
-  /** The expiring changes that have gone back with their whole value. */
-  readonly returned = new Set<string>()
+  /** How often each expiring change has gone back with its whole value. */
+  readonly returned = new Map<string, number>()
   readonly requests = new EchoRequests()
 
   constructor(readonly connection: number, readonly reader: MessageReader) {}
@@ -44,6 +45,8 @@ class EchoCheck {
   readonly faults: string[] = []
   /** The changes that each store has accepted. */
   private readonly accepted = new WeakMap<Store, Set<string>>()
+  /** For each store, how often two uses of a value were joined, by its name. */
+  private readonly joins = new WeakMap<Store, Map<string, number>>()
   private readonly ends = new Map<SimLink, Map<SimHost, LinkEnd>>()
 
   constructor(
@@ -75,6 +78,7 @@ class EchoCheck {
    * delivery by another peer replaces the record.
    */
   onChange(host: SimHost, change: ChangeView, from: string | null): void {
+    if (!this.joins.has(host.store)) this.joins.set(host.store, countJoins(host.store))
     const key = keyOf(change)
     const had = this.accepted.get(host.store) ?? new Set<string>()
     this.accepted.set(host.store, had)
@@ -93,7 +97,9 @@ class EchoCheck {
     const expire = end.brought.get(keyOf(change))
     if (expire === undefined || this.spares(change) || (expire !== null && isMarkerKind(change.kind))) return
     if (hasLaterExpiry(expire, change, from) || end.requests.consume(change)) return
-    if (latestExpiryOf(change.expire) !== null && !end.returned.has(keyOf(change))) return void end.returned.add(keyOf(change))
+    const returns = end.returned.get(keyOf(change)) ?? 0
+    end.returned.set(keyOf(change), returns + 1)
+    if (latestExpiryOf(change.expire) !== null && returns <= (this.joins.get(from.store)?.get(change.name) ?? 0)) return
     this.faults.push(`${from.name} sent seq ${change.seq} of ${change.author} back to ${to.name}, from which it came`)
   }
 
@@ -116,6 +122,17 @@ function hasLaterExpiry(expire: Expire, change: WireChange, { now, store }: SimH
   const known = latestExpiryOf(change.expire)
   const isOld = expire === null || now >= momentOf(expire) + replicaOf(store).limits.graceMs
   return isOld && known !== expire && latest(known, expire) === known
+}
+
+/** Counts from now on, by name, how often a store joins two uses. */
+function countJoins(store: Store): Map<string, number> {
+  const [joins, { lifetimes }] = [new Map<string, number>(), replicaOf(store)]
+  const { onJoined } = lifetimes
+  lifetimes.onJoined = (change) => {
+    joins.set(change.name.text, (joins.get(change.name.text) ?? 0) + 1)
+    onJoined?.(change)
+  }
+  return joins
 }
 
 function keyOf({ author, seq }: { author: string; seq: number }): string {

@@ -50,7 +50,7 @@ function watchDrops(replica: Replica): Map<string, Seen> {
   const drop = replica.drop.bind(replica)
   replica.drop = (cell, isExpired) => {
     const { author, name, part } = cell
-    if (isExpired === true && replica.lifetimes.startOf(cell) > 0 && !outlasts(cell, replica.clock())) {
+    if (isExpired === true && name.expiry?.uses != null && !outlasts(cell, replica.clock())) {
       const last = cells.get(keyOf({ author: author.id, kind: name.kind, name: name.text, part }))
       if (last !== undefined) last.isExpired = true
     }
