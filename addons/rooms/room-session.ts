@@ -79,6 +79,12 @@ export class RoomSession {
     return doubt === 'silent' || doubt === 'unclaimed'
   }
 
+  /** Whether all is sent, and an end refuses changes. Audits then send those again and again. */
+  get isLeftWithRefusals(): boolean {
+    const { refusals, refusedByPeer, sender } = this.session
+    return (!refusals.empty || refusedByPeer.size > 0) && this.isLive && sender.drained
+  }
+
   /** Whether both ends have caught up, and the peer has acknowledged all that this host holds. */
   isCaughtUp(): boolean {
     // A list that has just arrived may bring further identities into the reach of a follow graph.

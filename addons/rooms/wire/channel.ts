@@ -113,9 +113,7 @@ export class Channel implements Visit, FrameSource {
   /** Takes a frame from the peer. It waits while the room is loading or busy. */
   put(frame: object): void {
     if (this.isShut) return
-    // Changes that are sent again on request are no news, but the room is not idle.
-    if (isProgress(frame)) this.#room?.use()
-    this.session?.note(frame)
+    this.#note(frame)
     const cb = this.#openRead
     this.#openRead = null
     if (cb !== null) return cb(null, frame)
@@ -187,13 +185,17 @@ export class Channel implements Visit, FrameSource {
     this.carrier.onStep(this)
   }
 
+  /** A room is not idle while changes pass, as over a slow link, even if they are no news. Refused ones would keep it loaded. */
+  #note(frame: object): void {
+    if (isProgress(frame) && this.session?.isLeftWithRefusals !== true) this.#room?.use()
+    this.session?.note(frame)
+  }
+
   readonly #outgoing: SourceCallback<Frame> = (end, frame) => {
     this.#isReading = false
     if (this.isShut) return this.#parked?.take(end, frame)
     if (end) return this.shut()
-    // A room that sends its changes over a slow link is not idle.
-    if (isProgress(frame as Frame)) this.#room?.use()
-    this.session?.note(frame as Frame)
+    this.#note(frame as Frame)
     this.carrier.outbox.send(this, frame as Frame)
     this.#afterFrame()
   }
