@@ -142,7 +142,8 @@ async function play(event: keyof StoreEvents, call: (scene: Scene) => unknown, a
     host,
     time: clock,
     now: clock.date,
-    limits: { ...limits, ...(host === 'b' ? { nameBytesMax: 20 } : {}) },
+    // While a change is refused, a difference is not reported.
+    limits: { ...limits, ...(host === 'b' && event !== 'differs' ? { nameBytesMax: 20 } : {}) },
     ...(host === 'a' && event.endsWith('writable') ? { journal: shelf.open(clock) } : {})
   })) as [Store, Store, Store]
   const scene: Scene = { clock, a, b, c, cut: () => {}, closed: null }
