@@ -46,19 +46,23 @@ export const honestStories = {
   },
 
   'shows a new member no deleted counts of a name that was extended afterwards': {
-    right: 1,
+    right: [1, 1],
     async play(circle) {
       const [ann, bob, pub] = await circle.three()
       const { world } = circle
+      const names = ['expiring from its start', 'lasting at first']
       await circle.use(ann, (store) => {
-        store.counter('n').increment(7, { expire: world.clock.date() + 10 * minute })
-        store.delete({ kind: 'counter', name: 'n' })
-        store.counter('n').increment(1, { expire: world.clock.date() + 3 * day })
+        store.counter('lasting at first').increment()
+        for (const name of names) {
+          store.counter(name).increment(7, { expire: world.clock.date() + 10 * minute })
+          store.delete({ kind: 'counter', name })
+          store.counter(name).increment(1, { expire: world.clock.date() + 3 * day })
+        }
       })
       await circle.visit(ann, pub)
       await world.run(hour)
       await circle.visit(bob, pub)
-      return bob.storedCount(circle.room)
+      return circle.stored(bob, (store) => names.map((name) => store.counter(name).value))
     }
   },
 
