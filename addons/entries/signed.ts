@@ -3,6 +3,7 @@
  */
 export { createKeys, identityOf, publicKeyOf } from '../signed/keys.js'
 export type { Keys, SsbKeys, WebKey } from '../signed/keys.js'
+export type { OwnBytes } from '../../lib/base/base64.js'
 export { signed } from '../signed/signed.js'
 export type { Signed, SignedOptions } from '../signed/signed.js'
 export { signBytes, verifyBytes } from '../signed/sign-app-bytes.js'
