@@ -24,6 +24,10 @@ for (const [name, sort] of Object.entries(sorts)) {
   )
 }
 
+testOnce('brings no reset count back behind a relay when a dropped use lives again', async (t) => {
+  t.deepEqual(await expiryHistory(sorts.stores, 14, { weather: 'offline' }), [])
+})
+
 for (const { name, sort, seed, patch } of mutations) {
   testOnce(`finds the planted bug: ${name}`, slow, async (t) => {
     t.teardown(plant([patch]))

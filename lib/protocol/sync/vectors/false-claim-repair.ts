@@ -42,7 +42,10 @@ export class FalseClaimRepair {
     if (isImported && !wasClaimed) return
     if (wasClaimed) replica.auditCounts.mended += 1
     // Each peer would drop it again, and so it could circle. If its use lives on, the change that shows this resends it.
-    if (replica.lifetimes.isOfEarlierUse(change) && replica.lifetimes.isPast(name.kind, undefined, change.expire)) return
+    // A quote goes on, because it forms no use that a change could join.
+    const { lifetimes } = replica
+    const isPast = lifetimes.isOfEarlierUse(change) && lifetimes.isPast(name.kind, undefined, change.expire)
+    if (isPast && lifetimes.hasUses(name.kind)) return
     for (const { number, sends, peer, sender } of replica.sessions) {
       if (number !== from && sends && peer?.covers(author, seq) === true) sender.backlog.resend(change)
     }
