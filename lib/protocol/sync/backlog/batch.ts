@@ -175,7 +175,8 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
   const message: Changes = { s: introduce(author), k: kind.kind, q: [], n: [], c: [] }
   let i = 0
   let before = 0
-  for (const { seq, name, name: { text, expiry }, part, expire, body } of changes) {
+  for (const change of changes) {
+    const { seq, name: { text }, part, expire, body } = change
     const wire = kind.encodeCompact === undefined ? kind.encodeText?.(body) ?? kind.encode(body, part) : kind.encodeCompact(body)
     // Most messages have one change, and V8 would allocate 17 slots at the first `push`.
     if (i === 0) {
@@ -188,9 +189,7 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
       message.c.push(wire)
     }
     // Send the latest known expiry too, so that the receiver does not expire the name too early.
-    // A cell without an expiry gets the end of its use, or a peer that has dropped that use would count it in the next.
-    const isOfUse = expire === null && expiry?.uses != null && kind.startOf !== undefined
-    const known = isOfUse ? endOfUse(name, kind.startOf?.(part, body)) : expiry?.expire ?? null
+    const known = knownExpiry(kind, change)
     const end: Expire | [Expire, number] = known === null || known === expire ? expire : [expire, known]
     // Most changes need neither of these columns.
     if (message.p !== undefined || part !== '') (message.p ??= new Array<string>(i).fill('')).push(part)
@@ -200,6 +199,17 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
   }
   if (kind.encodeText !== undefined) message.c = unparsed(message.c as string[])
   return message
+}
+
+/**
+ * The expiry of a cell's name. A cell without an expiry gets the end of its use, or a peer that has
+ * dropped that use would count it in the next.
+ */
+function knownExpiry(kind: Kind, change: Change): Expire {
+  const { name, name: { expiry } } = change
+  if (expiry === null) return null
+  if (expiry.uses === null || change.expire !== null || kind.startOf === undefined) return expiry.expire
+  return endOfUse(name, kind.startOf(change.part, change.body))
 }
 
 /**

@@ -41,14 +41,19 @@ export class FalseClaimRepair {
     }
     if (isImported && !wasClaimed) return
     if (wasClaimed) replica.auditCounts.mended += 1
-    // Each peer would drop it again, and so it could circle. If its use lives on, the change that shows this resends it.
-    // A quote goes on, because it forms no use that a change could join.
-    const { lifetimes } = replica
-    const isPast = lifetimes.isOfEarlierUse(change) && lifetimes.isPast(name.kind, undefined, change.expire)
-    if (isPast && lifetimes.hasUses(name.kind)) return
+    if (this.couldCircle(change)) return
     for (const { number, sends, peer, sender } of replica.sessions) {
       if (number !== from && sends && peer?.covers(author, seq) === true) sender.backlog.resend(change)
     }
+  }
+
+  /**
+   * Whether a cell belongs to an earlier use that is over, so that each peer would drop it again. If that use
+   * lives on, the change that joins it to the next resends the cell. A quote forms no use, and must go now.
+   */
+  private couldCircle(change: Change): boolean {
+    const [{ lifetimes }, { name: { kind }, expire }] = [this.replica, change]
+    return lifetimes.hasUses(kind) && lifetimes.isOfEarlierUse(change) && lifetimes.isPast(kind, undefined, expire)
   }
 
   /**
