@@ -51,10 +51,10 @@ async function windows(store: Store, name: string, request: Request): Promise<An
   const held = store.use(slidingWindow, name, { spanMs })
   if (!writing(request)) return { json: reading(store, name, held.value) }
   const given = await fields(request, bodyFieldsOf('/windows/{name}'))
-  const [amount, max] = [given.get('add') as number | undefined, given.get('max')]
+  const [amount = 1, max] = [given.get('add') as number | undefined, given.get('max')]
   if (max !== undefined && !isCount(max)) throw wrongField('max', 'a whole number from 0 on', max)
   // An invalid amount is passed on, so that the window throws its own error.
-  const refuses = max !== undefined && (amount === undefined || isWhole(amount)) && held.value + (amount ?? 1) > max
+  const refuses = max !== undefined && isWhole(amount) && held.value + amount > max
   if (!refuses) held.add(amount)
   return { json: { ...reading(store, name, held.value), ...(max === undefined ? {} : { added: !refuses }) }, refuses }
 }
