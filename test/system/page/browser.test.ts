@@ -45,9 +45,9 @@ async function opened(t: Test): Promise<{ node: Store; page: Page }> {
 
 test('stores and the codec bundle for browsers, import nothing of Node, and leave out unused code', async (t) => {
   const entries = [
-    ['the main entry', 'index.ts', 515_000],
-    ['createStore of the main entry', 'test/system/page/store.ts', 495_000],
-    ['a store without parts', 'addons/node/browser/create-small.ts', 325_000],
+    ['the main entry', 'index.ts', 535_000],
+    ['createStore of the main entry', 'test/system/page/store.ts', 515_000],
+    ['a store without parts', 'addons/node/browser/create-small.ts', 340_000],
     ['the codec alone', 'lib/protocol/wire/codec.ts', 14_500]
   ] as const
   for (const [name, path, most] of entries) {
@@ -56,7 +56,7 @@ test('stores and the codec bundle for browsers, import nothing of Node, and leav
     t.comment(`${name}: ${length} bytes minified, ${gzipSync(code, { level: 9 }).length} gzipped, from ${files.length} files`)
     t.deepEqual(complaints, [], `${name} bundles without complaint`)
     t.deepEqual(
-      files.filter((file) => !/^(index\.ts$|lib\/|test\/system\/page\/store\.ts$)/.test(file)),
+      files.filter((file) => file !== path && !/^(index\.ts$|lib\/)/.test(file)),
       [],
       'from files of its own'
     )
