@@ -21,6 +21,8 @@ export async function continueAuthor(replica: Replica, log: RoomLog, tables: Roo
   }
   const author = replica.log.author(spare.id)
   if (author?.held.have !== spare.seq || author.held.top !== spare.seq || replica.own.held.have > 0) return
+  // The log does not tell which of its cells earlier loads have dropped (`CounterKind.cellOf`).
+  author.lostAt = Math.max(author.lostAt, replica.clock())
   replica.resume(author)
   if (author.timeline !== null) replica.timelines?.continueStart()
 }

@@ -532,6 +532,20 @@ test('keeps one cell when it restarts between its counts, and a peer keeps the c
   t.end()
 })
 
+test('keeps one cell when it is down for longer than its counts live, and a peer keeps the counter alive', (t) => {
+  const net = new Net()
+  const hub = net.start('hub')
+  for (const quarters of [2, 8, 2, 8]) {
+    const edge = net.start('edge', { expect: ['hub'] })
+    net.dial(edge, hub)
+    net.count(edge, 1)
+    net.stop(edge)
+    net.keepAlive(hub, quarters)
+  }
+  t.deepEqual([valuesOf(hub), cellsOf(hub)], [[24], [2]])
+  t.end()
+})
+
 const floods: Record<string, (i: number, count: number) => [start: number, expire: number]> = {
   'one after the other': (i) => [10 * i, 10 * i + 5],
   'that have ended': (i) => [10 * i - minute, 10 * i + 5 - minute],
