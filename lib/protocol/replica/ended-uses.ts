@@ -8,6 +8,7 @@ import { countBefore } from '../../base/binary-search.js'
 import { readQuoted } from '../kinds/counter-markers.js'
 import type { Change } from '../log/change.js'
 import { momentOf } from '../log/expire-time.js'
+import { isMarkerKind } from '../log/marker-names.js'
 import type { Expiry } from '../log/name-expiry.js'
 import type { Name } from '../log/names.js'
 import { oldestStartOf, outlasts, startOf, type Use, type Uses } from '../log/uses.js'
@@ -121,6 +122,14 @@ export function makeSpaceInName(replica: Replica, { author, name: { expiry } }: 
   dropUses(replica, expiry, countOldest(expiry.uses.list, (index) => overAtOf(replica, expiry, index) < Infinity))
 }
 
+/** Call when a peer has sent a change, even a duplicate. If it is the quote of an old use, that use's cells may follow. */
+export function noteLateQuote({ clock, lifetimes }: Replica, change: Change): void {
+  const { kind, expiry, twin } = change.name
+  if (expiry === null || !isMarkerKind(kind)) return
+  const isStray = twin !== undefined && lifetimes.startOf(change) < oldestStartOf(twin)
+  if (isStray || lifetimes.isPast(kind, undefined, change.expire)) expiry.lateQuoteAt = clock()
+}
+
 /**
  * Drops the quotes of a counter's dropped uses, also those that have arrived since. A quote without a start
  * or an expiry stays, because it may be needed for a counter that lasts (kinds/counter-markers.ts).
@@ -128,7 +137,8 @@ export function makeSpaceInName(replica: Replica, { author, name: { expiry } }: 
 export function dropStrayQuotes(replica: Replica, name: Name): void {
   const { markers, expiry } = name
   if (markers === undefined || expiry === null || !name.kind.startsWith('counter')) return
-  const { clock, lifetimes, log } = replica
+  const { clock, lifetimes, limits, log } = replica
+  if (clock() < (markers.expiry?.lateQuoteAt ?? 0) + limits.skewMsMax) return
   const keptFrom = name.isEmpty ? endsAt(name) : oldestStartOf(name)
   const isStray = (quote: Change): boolean => {
     const start = lifetimes.startOf(quote)
