@@ -1,7 +1,7 @@
 /**
  * Lets a node serve clients: connects a `ClientServer` with the node's links and events.
  */
-import { FirstSync, skipMs, type PeerSurvey } from '../client/server/first-sync.js'
+import { FirstSync, skipMs, type PeerSurvey } from '../common/first-sync.js'
 import { ClientServer } from '../client/server/server.js'
 import { forwardingChannel } from '../client/messages.js'
 import type { Awaiting } from '../../lib/protocol/wire/message.js'

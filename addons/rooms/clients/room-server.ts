@@ -7,7 +7,7 @@
  */
 import { GossipError, type GossipErrorCode } from '../../../lib/base/errors.js'
 import { ignore } from '../../../lib/base/pull.js'
-import { FirstSync, type PeerSurvey } from '../../client/server/first-sync.js'
+import { FirstSync, type PeerSurvey } from '../../common/first-sync.js'
 import type { ClientServer } from '../../client/server/server.js'
 import type { Core } from '../../../lib/host/core/core.js'
 import { createStore } from '../../../lib/host/store/store.js'

@@ -10,7 +10,7 @@
  * News of one peer visits no other peer, unless it changes which of these rules apply.
  */
 import { LazyMap } from '../../../lib/base/lazy.js'
-import type { PeerSurvey } from '../../client/server/first-sync.js'
+import type { PeerSurvey } from '../../common/first-sync.js'
 import type { Awaiting } from '../../../lib/protocol/wire/message.js'
 import type { LoadedStore } from '../loaded-store.js'
 import type { Contact, Standing } from './contact.js'

@@ -2,7 +2,7 @@
  * Tests that a server serves clients only when it has its peers' data, and that a dead address is no outage.
  */
 import test from 'tape'
-import { hopsMax } from '../../../addons/client/server/first-sync.js'
+import { hopsMax } from '../../../addons/common/first-sync.js'
 import type { NodeOptions } from '../../../addons/entries/node.js'
 import { AckSender } from '../../../lib/protocol/sync/vectors/ack-sender.js'
 import { Peer } from '../../../lib/protocol/sync/peer.js'

@@ -74,7 +74,8 @@ async function installed(): Promise<
   const vue = join(folder, 'vue.js')
   writeFileSync(
     vue,
-    `export const onScopeDispose = () => {}
+    `export const onMounted = (run) => run()
+    export const onScopeDispose = () => {}
     export const shallowRef = () => ({ set value(value) { document.querySelector('button').textContent = value } })`
   )
   const ref = `import { createClient } from 'pull-gossip/client'

@@ -15,7 +15,7 @@ function counted(handle) {
   return {
     initial,
     get value() {
-      return handle.value
+      return 'valueSoFar' in handle ? handle.valueSoFar : handle.value
     },
     subscribe(listener) {
       const unsubscribe = subscribe(listener)

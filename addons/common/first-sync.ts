@@ -11,8 +11,8 @@
  * 6. Its claims say that it waits, until it is `done`, or has its journal's data and fetches no more. They count the
  *    hops to the nearest server that misses a peer. If servers only wait for each other, that count keeps rising.
  */
-import type { Core } from '../../../lib/host/core/core.js'
-import type { Awaiting } from '../../../lib/protocol/wire/message.js'
+import type { Core } from '../../lib/host/core/core.js'
+import type { Awaiting } from '../../lib/protocol/wire/message.js'
 
 /** A peer that has brought nothing for so long is not waited for. The hosts of a fleet need time to start. */
 export const skipMs = 30_000
