@@ -62,6 +62,8 @@ export class RoomLog {
   constructor(readonly name: string, private readonly replica: Replica, private readonly context: LogContext) {
     this.packer = new RowPacker(replica)
     this.#behindSince = replica.clock()
+    // The log may still have the cells that memory has dropped. The next load would show them, and no peer would get them.
+    replica.lifetimes.onLostUse = () => this.expect('all')
   }
 
   get isBehind(): boolean {

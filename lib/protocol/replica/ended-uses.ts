@@ -126,8 +126,12 @@ export function makeSpaceInName(replica: Replica, { author, name: { expiry } }: 
 export function noteLateQuote({ clock, lifetimes }: Replica, change: Change): void {
   const { kind, expiry, twin } = change.name
   if (expiry === null || !isMarkerKind(kind)) return
-  const isStray = twin !== undefined && lifetimes.startOf(change) < oldestStartOf(twin)
-  if (isStray || lifetimes.isPast(kind, undefined, change.expire)) expiry.lateQuoteAt = clock()
+  const start = lifetimes.startOf(change)
+  const isStray = twin !== undefined && start < oldestStartOf(twin)
+  if (!isStray && !lifetimes.isPast(kind, undefined, change.expire)) return
+  expiry.lateQuoteAt = clock()
+  // Peers may have dropped that use, even if this host has never had it.
+  if (twin?.expiry != null) twin.expiry.lostTo = Math.max(twin.expiry.lostTo, start + 1)
 }
 
 /**

@@ -48,12 +48,12 @@ export class FalseClaimRepair {
   }
 
   /**
-   * Whether a cell belongs to an earlier use that is over, so that each peer would drop it again. If that use
-   * lives on, the change that joins it to the next resends the cell. A quote forms no use, and must go now.
+   * Whether a cell or a quote belongs to an earlier use that is over, so that each peer would drop it again. If
+   * that use lives on, the change that joins it to the next resends it.
    */
   private couldCircle(change: Change): boolean {
     const [{ lifetimes }, { name: { kind }, expire }] = [this.replica, change]
-    return lifetimes.hasUses(kind) && lifetimes.isOfEarlierUse(change) && lifetimes.isPast(kind, undefined, expire)
+    return lifetimes.isOfEarlierUse(change) && lifetimes.isPast(kind, undefined, expire)
   }
 
   /**

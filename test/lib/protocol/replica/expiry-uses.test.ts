@@ -181,6 +181,37 @@ test('lets no cell of a dropped use circle when the lines of a ring are slower t
   t.end()
 })
 
+for (const restarts of [false, true]) {
+  test(`forwards a late quote only when a write brings its use back to a relay${restarts ? ' that has restarted' : ''}`, (t) => {
+    const net = new Net()
+    let relay = net.start('relay')
+    const leaf = net.start('leaf')
+    const [start, end] = [relay.now(), relay.now() + 20 * minute]
+    const cell = { s: [2, 'bob~1'], k: 'counter', n: ['n'], p: [`@${start}.1`] }
+    const quote = { s: [1, 'ann~1'], k: '-counter', q: [1], n: ['n'], p: [`bob~1@${start}.1`], c: [[500, 0]] }
+    const visit = (): FakePeer => new FakePeer(relay.createStream({ onEnd() {} })).hello('ann')
+    net.dial(leaf, relay)
+    visit().say({ ...cell, q: [1], c: [500], e: [end] }).say({ ...quote, e: [end] })
+      // A lasting count keeps Ann in the hosts' vectors.
+      .say({ s: 1, k: 'counter', q: [2], n: ['other'], c: [1] })
+    net.clock.run(30 * minute)
+    net.keepAlive(relay, 3)
+    if (restarts) {
+      net.stop(relay)
+      relay = net.start('relay')
+      net.dial(leaf, relay)
+    }
+    const expire = relay.now() + minute
+    const ann = visit().say({ ...quote, e: [[end, expire]] })
+    net.clock.run(second)
+    t.deepEqual(cellsOf(relay, leaf), [3, 2])
+    ann.say({ ...cell, q: [2], c: [510], e: [expire] })
+    net.clock.run(second)
+    t.deepEqual(valuesOf(relay, leaf), [13, 13])
+    t.end()
+  })
+}
+
 test('passes on a counter that a relay has kept, when its hub returns and has kept it alive', (t) => {
   const net = new Net()
   const [hub, relay, leaf] = ['hub', 'relay', 'leaf'].map((host) => net.start(host)) as [Store, Store, Store]

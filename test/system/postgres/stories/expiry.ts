@@ -99,6 +99,24 @@ export const expiry = {
     assert.deepEqual([store.counter('n').value, await count(await start(), groupRoom)], [1, 1])
   },
 
+  async 'shows what a new load shows when a late write brings back a use that it has dropped'(fleet) {
+    const [server, user] = [await fleet.server(), await fleet.user()]
+    const countIn = (rooms: typeof user, n: number, minutes: number) =>
+      inRoom(rooms, (store) => store.counter('n').increment(n, { expire: fleet.now() + minutes * minute }))
+    await countIn(user, 10, 20)
+    await fleet.visit(user, server)
+    await countIn(user, 10, 120)
+    await countIn(server, 100, 20)
+    const store = await server.open('r')
+    fleet.jumpedMs += 30 * minute
+    await countIn(server, 1, 120)
+    fleet.jumpedMs += 25 * minute
+    await fleet.sleep(3 * minute)
+    await fleet.visit(user, server)
+    await fleet.sleep(2_000)
+    assert.equal(store.counter('n').value, await count(await fleet.server()))
+  },
+
   async 'keeps a deletion when its name is extended'(fleet) {
     const [a, b] = [await fleet.server(), await fleet.server()]
     await inRoom(a, (store) => store.counter('n').increment(10, { expire: fleet.now() + minute }))
