@@ -51,7 +51,7 @@ export const mutations: readonly Mutation[] = [
   {
     name: 'a catch-up sends only the news of a value that the peer has dropped',
     sort: 'rooms',
-    seed: 49,
+    seed: 2,
     patch: replace('which values a catch-up sends whole', () => nothing)
   },
   {
