@@ -82,9 +82,10 @@ class History {
   async #playQuietEnd(host: Host): Promise<void> {
     const [time, chance, { store }] = [this.#time, this.#chance, host]
     if (chance.odds(0.5)) {
-      // No peer ever sees this seq, so the next write leaves a gap there.
+      // No peer ever sees this seq, so the next write leaves a gap there. It is a register, because
+      // 0.19.0 cannot read an expiring counter.
       for (const { wire } of this.#lines) wire?.cut()
-      store.counter('brief').increment(1, { expire: time.date() + 1 })
+      store.register('brief').write(1, { expire: time.date() + 1 })
       await time.run(20 * minute)
       await this.#run(pingMs + second)
     }
