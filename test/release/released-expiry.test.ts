@@ -8,6 +8,7 @@ import { createStore, type Store, type StoreOptions } from '../../index.js'
 import { openJournal } from '../../addons/entries/journal.js'
 import type { openGroup } from '../../addons/entries/private.js'
 import { Chance } from '../../addons/sim/chance.js'
+import { exportOf } from '../addons/journal/renew/folders.js'
 import { Fleet, type Host } from '../promises/expiry/fleet.js'
 import { sorts, today, type Product, type Sort } from '../promises/expiry/hosts.js'
 import { invitations, modes } from '../promises/world/modes.js'
@@ -107,6 +108,25 @@ function filesIn(folder: string): Record<string, Buffer> {
   return Object.fromEntries(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))]))
 }
 
+/** Each write leaves `counts` in the counter and the set "calls". */
+const unreadableWrites: { what: string; write: (store: Store) => unknown; counts: number[] }[] = [
+  {
+    what: 'an expiring counter',
+    write: (store) => store.counter('calls').increment(1, { expire: Date.now() + hour }),
+    counts: [1, 0]
+  },
+  { what: 'an expiring set', write: (store) => store.set('calls').add('ann', { expire: Date.now() + hour }), counts: [0, 1] },
+  {
+    what: 'a compacted set',
+    write(store) {
+      for (const element of ['ann', 'bob', 'cat']) store.set('calls').add(element)
+      store.set('calls').delete('bob')
+      return store.compact()
+    },
+    counts: [0, 2]
+  }
+]
+
 forEachRelease('expiring values in an upgrade', (project, version) => {
   for (const sortName of ['stores', 'rooms', 'group'] as const) {
     test(`loses nothing when a chain of the sort "${sortName}" is upgraded from ${version} in any order`, async (t) => {
@@ -186,14 +206,14 @@ forEachRelease('expiring values in an upgrade', (project, version) => {
     t.deepEqual(after, before, toldOf(seeds))
   })
 
-  for (const kind of ['counter', 'set'] as const) {
-    test(`keeps its journal whole when ${version} refuses it for an expiring ${kind}`, async (t) => {
+  for (const { what, write, counts } of unreadableWrites) {
+    test(`keeps its journal whole when ${version} refuses it and its export for ${what}`, async (t) => {
       const old = await load<{ createStore: typeof createStore; openJournal: typeof openJournal }>(project, '.', './journal')
       const folder = scratchFolder()
       const writer = createStore({ host: 'alpha', journal: await openJournal(folder) })
       writer.counter('lasting').increment(3)
-      if (kind === 'counter') writer.counter('calls').increment(1, { expire: Date.now() + hour })
-      else writer.set('calls').add('ann', { expire: Date.now() + hour })
+      await write(writer)
+      const exported = await exportOf(writer)
       await writer.close()
       const files = filesIn(folder)
       const refusal = await (async () => {
@@ -203,7 +223,9 @@ forEachRelease('expiring values in an upgrade', (project, version) => {
       t.equal(refusal?.code, 'ERR_JOURNAL', refusal?.message)
       t.deepEqual(filesIn(folder), files)
       await using reader = createStore({ host: 'alpha', journal: await openJournal(folder) })
-      t.deepEqual([reader.counter('lasting').value, countsOf(reader, 'calls')], [3, kind === 'counter' ? [1, 0] : [0, 1]])
+      t.deepEqual([reader.counter('lasting').value, countsOf(reader, 'calls')], [3, counts])
+      await using importer = old.createStore({ host: 'beta' })
+      t.match(await importer.importFrom(exported).then(JSON.stringify, String), /ERR_IMPORT/)
     })
   }
 })

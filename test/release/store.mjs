@@ -122,7 +122,7 @@ const held = await new Promise((resolve) =>
   pull(alpha.changes({ old: true, live: false }), pull.collect((_, all) => resolve(all)))
 )
 // The part of an expiring count tells when its use began.
-say('changes', held.map(({ host, kind, name, part }) => [host, kind, name, kind.startsWith('counter') ? null : part ?? null]))
+say('changes', held.map(({ host, kind, name, part }) => [host, kind, name, part?.replace(/^@\d+\.\d+$/, '') ?? null]))
 const live = []
 pull(alpha.changes({ old: false, live: true }), pull.drain(({ name }) => live.push(name)))
 beta.counter('later').increment()

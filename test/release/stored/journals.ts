@@ -19,13 +19,16 @@ export type Package = typeof main & typeof files & typeof level
 /** Each journal's folder says how it was written, and how its writer ended. */
 const cases = ['batch-closed', 'batch-torn', 'sync-closed', 'sync-killed', 'level-closed', 'level-killed']
 
+/** The kind of a journal's expiring values. 0.19.0 cannot read today's expiring counters. */
+type Expiring = 'counter' | 'register'
+
 /** Gives a program the clock of this process. */
 const clock = (): string => `Date.now = () => ${Date.now()} + Math.floor(performance.now())`
 
 /** Starts a host four times. Its writes depend on the number of the start. The last start may be killed. */
 const writer = `
 import { bigint, createBus, createGossip, createStore } from 'pull-gossip'
-const [folder, durable, end] = process.argv.slice(2)
+const [folder, durable, end, expiring] = process.argv.slice(2)
 for (const n of [1, 2, 3, 4]) {
   const db = durable === 'level' ? new (await import('classic-level')).ClassicLevel(folder) : null
   const journal = db === null
@@ -41,8 +44,11 @@ for (const n of [1, 2, 3, 4]) {
   if (n === 3) store.register('other').clear()
   for (const element of ['a', 'b', 'c' + n]) store.set('tags').add(element)
   store.set('tags').delete('b')
-  store.counter('ended', { expire: Date.now() + 400 }).increment()
-  store.counter('ends', { expire: Date.parse('2100-01-01') }).increment(n)
+  for (const [name, expire, amount] of [['ended', Date.now() + 400, 1], ['ends', Date.parse('2100-01-01'), n]]) {
+    const handle = store[expiring](name, { expire })
+    if (expiring === 'counter') handle.increment(amount)
+    else handle.write((handle.value ?? 0) + amount)
+  }
   bus.emit('started', n)
   await gossip.settled({ disk: true })
   if (n === 4 && end !== 'closed') process.kill(process.pid, 'SIGKILL')
@@ -51,15 +57,20 @@ for (const n of [1, 2, 3, 4]) {
 }
 `
 
-export async function writeJournal(project: Project, folder: string, name: string): Promise<void> {
+export async function writeJournal(
+  project: Project,
+  folder: string,
+  name: string,
+  expiring: Expiring = 'counter'
+): Promise<void> {
   const [durable = '', end = ''] = name.split('-')
-  const { code, err } = await project.run([clock(), writer], { args: [join(folder, name), durable, end] })
+  const { code, err } = await project.run([clock(), writer], { args: [join(folder, name), durable, end, expiring] })
   assert.deepEqual([code === 0, err], [end === 'closed', ''], name)
   if (end === 'torn') appendFileSync(join(folder, name, 'journal'), Buffer.from([40, 0, 0, 0, 1, 2, 3]))
 }
 
-export async function writeJournals(project: Project, folder: string): Promise<null> {
-  for (const name of cases) await writeJournal(project, folder, name)
+export async function writeJournals(project: Project, folder: string, expiring?: Expiring): Promise<null> {
+  for (const name of cases) await writeJournal(project, folder, name, expiring)
   return null
 }
 
@@ -68,7 +79,8 @@ export async function checkJournals(
   t: Test,
   from: Package,
   folder: string,
-  { isInPlace, isYearsLater }: Omit<Opening, 'version'>
+  { isInPlace, isYearsLater }: Omit<Opening, 'version'>,
+  expiring: Expiring = 'counter'
 ) {
   const events = isYearsLater ? ['again'] : [1, 2, 3, 4, 'again']
   for (const name of cases) {
@@ -78,10 +90,10 @@ export async function checkJournals(
       : await from.openLevel(db, { durable: 'sync' })
     const gossip = from.createGossip({ host: 'alpha', journal })
     const [store, bus] = [from.createStore({ gossip }), from.createBus({ gossip })]
-    await eventually(() => store.counter('ended').value === 0)
+    await eventually(() => store[expiring]('ended').value === (expiring === 'counter' ? 0 : undefined))
     t.deepEqual(
       [
-        ['calls', 'ends'].map((one) => store.counter(one).value),
+        [store.counter('calls').value, store[expiring]('ends').value],
         store.counter('minutes', from.bigint).value,
         ['level', 'other'].map((one) => store.register(one).value),
         store.set('tags').values().sort(),
@@ -117,7 +129,7 @@ export async function checkJournals(
 
 export const journals: Sample = {
   name: 'journals',
-  write: writeJournals,
+  write: (project, folder) => writeJournals(project, folder),
   check: (t, folder, _, opening) => checkJournals(t, { ...main, ...files, ...level }, folder, opening)
 }
 
