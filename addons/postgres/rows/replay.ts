@@ -16,6 +16,7 @@ import { overwrittenWaitMs } from '../../../lib/protocol/persistence/scrubber.js
 import type { Outcome } from '../../../lib/protocol/replica/acceptance.js'
 import type { Incoming, Repairs } from '../../../lib/protocol/replica/incoming.js'
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
+import type { DroppedUses } from './dropped-uses.js'
 import { LineExpiries, type Use } from './expiries.js'
 import { boxKeyOf } from '../../../lib/protocol/sync/forget-boxes.js'
 import { takeForgottenBoxes } from './forgotten-boxes.js'
@@ -38,21 +39,21 @@ const replacing: Repairs = { wins: () => true, answerForged: () => false }
 export class RowReplay {
   readonly #expiries: LineExpiries
 
-  constructor(private readonly replica: Replica, private readonly stored: StoredState) {
+  constructor(private readonly replica: Replica, private readonly stored: StoredState, private readonly dropped: DroppedUses) {
     this.#expiries = new LineExpiries(replica.lifetimes)
   }
 
-  /** Call it once. It throws if this server cannot hold a change. */
-  *run(rows: readonly Row[]): Work {
+  /** Call it once. Memory has had the first `seenCount` rows before. It throws if this server cannot hold a change. */
+  *run(rows: readonly Row[], seenCount: number): Work {
     yield* this.#expiries.fold(rows)
     yield* takeForgottenBoxes(rows, this.replica, this.stored)
-    for (const { runs } of rows) for (const run of runs) yield* this.#takeRun(run)
+    for (const [i, { runs }] of rows.entries()) for (const run of runs) yield* this.#takeRun(run, i < seenCount)
     yield* forEachInSteps(this.#expiries.uses.values(), 2, (use) => this.#takeEnd(use))
     // After a compaction, another server's claim may stand before the changes that it covers.
     for (const { claims = [] } of rows) yield* forEachInSteps(claims, 1, (claim) => this.#takeClaim(claim))
   }
 
-  *#takeRun(run: Run): Work {
+  *#takeRun(run: Run, isSeen: boolean): Work {
     const { replica, replica: { log, signing } } = this
     const timeline = readTimeline(run.timeline)
     for (let at = 0; at < run.lines.length; at += portionSteps) {
@@ -64,10 +65,15 @@ export class RowReplay {
       const author = log.meet(run.author) as Author
       const lines = run.lines.slice(at, at + portionSteps)
       const { bytes } = replica.quota
-      for (const line of lines) this.#takeLine(run, author, timeline, line)
+      for (const line of lines) if (!isSeen || !this.#isDropped(run, author, line)) this.#takeLine(run, author, timeline, line)
       if (author.series.size === 0 && author.movedAt === 0 && author !== replica.own) log.forget(author)
       yield lineSteps * lines.length + Math.abs(replica.quota.bytes - bytes) / 200
     }
+  }
+
+  #isDropped({ kind }: Run, author: Author, line: Line): boolean {
+    const { seq, text, expire } = fieldsOf(line)
+    return this.dropped.has(kind, text, expire) && author.liveAt(seq) === undefined
   }
 
   #takeLine(run: Run, author: Author, timeline: Timeline | null, line: Line): void {
@@ -148,6 +154,7 @@ export class RowReplay {
     const { replica: { log, lifetimes }, stored: { ends } } = this
     const name = log.names.find(kind, text)
     const key = keyOf(kind, text)
+    this.dropped.check(kind, text)
     if (end === null || name?.isEmpty !== false || this.hasEnded(kind, end)) return
     lifetimes.extend(name, end, null)
     if (isExtended) lifetimes.restoreSince(name, end, since)

@@ -3,6 +3,7 @@
  */
 import assert from 'node:assert/strict'
 import pull from 'pull-stream'
+import type { Store } from '../../../../index.js'
 import { modes } from '../../../promises/world/modes.js'
 import { hour, minute } from '../../../promises/world/time.js'
 import { add, allModes, atEach, atNext, broken, count, direct, elements, groupRoom, inRoom } from '../fleet.js'
@@ -57,6 +58,30 @@ async function playLateCounts(fleet: Fleet, pauseMs: number, isCompacted: boolea
   return count(next)
 }
 
+/** The counter `first` begins each use without an expiry, so its cells do not tell their use. */
+async function playTwoUses(fleet: Fleet, start: () => Promise<Server>, room: string): Promise<void> {
+  const use = (store: Pick<Store, 'counter'>, amount: number): void => {
+    store.counter('first').increment(amount)
+    for (const name of ['first', 'n']) store.counter(name).increment(amount, { expire: fleet.now() + minute })
+  }
+  const counts = (store: Pick<Store, 'counter'>): number[] => ['first', 'n'].map((name) => store.counter(name).value)
+  const [a, b] = [await start(), await start()]
+  await inRoom(a, (store) => use(store, 10), room)
+  fleet.jumpedMs += 3 * hour
+  const store = await b.open(room)
+  atNext(b, 'add', broken)
+  use(store, 1)
+  await fleet.sleep(2_000)
+  assert.deepEqual([counts(store), await inRoom(await start(), counts, room)], [[2, 1], [2, 1]])
+}
+
+/** Begins the second use of a set whose first lasts a minute, and waits until the server has dropped the first. */
+async function dropFirstUse(fleet: Fleet, server: Server): Promise<void> {
+  await fleet.sleep(2 * minute)
+  await addUntil(server, 'new', fleet.now() + 9 * hour)
+  await fleet.sleep(31.2 * minute)
+}
+
 export const expiry = {
   async 'removes an expired value from the table at the next load'(fleet) {
     const server = await fleet.server()
@@ -76,45 +101,36 @@ export const expiry = {
     assert.equal(await fleet.stored(), 'x,y')
   },
 
-  async 'keeps two uses of a name apart, also when it reads the log again'(fleet) {
-    const [a, b] = [await fleet.server(), await fleet.server()]
-    await inRoom(a, (store) => store.counter('n').increment(10, { expire: fleet.now() + minute }))
-    fleet.jumpedMs += 3 * hour
-    const store = await b.open('r')
-    atNext(b, 'add', broken)
-    store.counter('n').increment(1, { expire: fleet.now() + minute })
-    await fleet.sleep(2_000)
-    assert.deepEqual([store.counter('n').value, await count(await fleet.server())], [1, 1])
-  },
+  'keeps two uses of a name apart, also when it reads the log again': (fleet) => playTwoUses(fleet, () => fleet.server(), 'r'),
+  "keeps two uses of a name apart when it reads the log again as a group's member": (fleet) =>
+    playTwoUses(fleet, () => fleet.server({ options: (name) => modes.group.optionsOf('pub', 'user', name) }), groupRoom),
 
-  async "keeps two uses of a name apart when it reads the log again as a group's member"(fleet) {
-    const start = () => fleet.server({ options: (name) => modes.group.optionsOf('pub', 'user', name) })
-    const [a, b] = [await start(), await start()]
-    await inRoom(a, (store) => store.counter('n').increment(10, { expire: fleet.now() + minute }), groupRoom)
-    fleet.jumpedMs += 3 * hour
-    const store = await b.open(groupRoom)
-    atNext(b, 'add', broken)
-    store.counter('n').increment(1, { expire: fleet.now() + minute })
-    await fleet.sleep(2_000)
-    assert.deepEqual([store.counter('n').value, await count(await start(), groupRoom)], [1, 1])
-  },
-
-  async 'shows what a new load shows when a late write brings back a use that it has dropped'(fleet) {
-    const [server, user] = [await fleet.server(), await fleet.user()]
-    const countIn = (rooms: typeof user, n: number, minutes: number) =>
-      inRoom(rooms, (store) => store.counter('n').increment(n, { expire: fleet.now() + minutes * minute }))
-    await countIn(user, 10, 20)
-    await fleet.visit(user, server)
-    await countIn(user, 10, 120)
-    await countIn(server, 100, 20)
+  async 'removes an ended use from the table while its name lives on'(fleet) {
+    const server = await fleet.server()
     const store = await server.open('r')
-    fleet.jumpedMs += 30 * minute
-    await countIn(server, 1, 120)
-    fleet.jumpedMs += 25 * minute
-    await fleet.sleep(3 * minute)
+    store.set('s').add('hush', { expire: fleet.now() + minute })
+    await dropFirstUse(fleet, server)
+    await store.compact()
+    assert.deepEqual([await fleet.logHas('hush'), await fleet.stored()], [false, 'new'])
+  },
+
+  async 'shows what a load shows when a user brings back a use that only the table still has'(fleet) {
+    // After a gap in its polls, a server would read the whole log anyway.
+    const [server, user] = [
+      await fleet.server({ polls: true, pollMs: 5_000, unusedMs: 5_000, staleMs: 90_000 }),
+      await fleet.user()
+    ]
+    const store = await server.open('r')
+    await addUntil(server, 'cleared', fleet.now() + minute)
+    const own = await user.open('r')
     await fleet.visit(user, server)
-    await fleet.sleep(2_000)
-    assert.equal(store.counter('n').value, await count(await fleet.server()))
+    own.set('s').add('late', { expire: fleet.now() + 9 * hour })
+    assert.equal(await elements(user), 'cleared,late')
+    store.set('s').clear()
+    await dropFirstUse(fleet, server)
+    assert.deepEqual([store.statistics().cells, await fleet.logHas('"s",""')], [1, true], 'only the table has the clear')
+    await fleet.visit(user, server)
+    assert.deepEqual([await elements(user), await elements(server), await fleet.stored()], ['late,new', 'late,new', 'late,new'])
   },
 
   async 'keeps a deletion when its name is extended'(fleet) {

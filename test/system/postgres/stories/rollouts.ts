@@ -19,7 +19,8 @@ async function storeAnnsWrite(fleet: Fleet): Promise<void> {
 
 async function openFollowing(fleet: Fleet, follow: (typeof ann)[]) {
   const follows = await signed({ keys: person('pub').keys, device: 'one', follow })
-  return { follows, store: await (await fleet.server({ polls: true, options: () => ({ signed: follows }) })).open('signed') }
+  const server = await fleet.server({ polls: true, options: () => ({ signed: follows }) })
+  return { follows, server, store: await server.open('signed') }
 }
 
 export const rollouts = {
@@ -53,7 +54,7 @@ export const rollouts = {
   async 'keeps the lines of a blocked identity for a week of compactions'(fleet) {
     await storeAnnsWrite(fleet)
     for (const [days, size] of [[6.9, 1], [7.1, 0]] as const) {
-      const { store, follows } = await openFollowing(fleet, [ann])
+      const { server, store, follows } = await openFollowing(fleet, [ann])
       follows.block(ann)
       await store.settled({ disk: true })
       await store.compact()
@@ -61,7 +62,10 @@ export const rollouts = {
       await store.compact()
       follows.follow(ann)
       await store.settled({ disk: true })
-      assert.equal((await openFollowing(fleet, [ann])).store.set('s').size, size)
+      const next = await openFollowing(fleet, [ann])
+      assert.equal(next.store.set('s').size, size)
+      // The next week passes between two polls. A server that sleeps through the block would put the line back.
+      for (const one of [server, next.server]) await one.close()
     }
   },
 
