@@ -11,7 +11,6 @@ import type { Core } from '../../lib/host/core/core.js'
 import type { Done, Entry, Journal, Source } from '../../lib/protocol/persistence/journal.js'
 import type { Identity } from '../../lib/protocol/signed/identity.js'
 import { RoomLog, type LogContext } from './room-log.js'
-import type { Call } from './rows/row.js'
 import { continueAuthor, spareAuthorOf } from './author-reuse.js'
 
 /** The pause after a compaction for size that has failed, or given way. Each further failure doubles it. */
@@ -38,7 +37,7 @@ export class RoomLogJournal implements Journal {
   #shrinkFailures = 0
   #drops = 0
   /** The calls of `follow` and `block` from before `fill`. */
-  readonly #earlyCalls: Call[] = []
+  readonly #earlyCalls: [identity: Identity, isFollowed: boolean | null][] = []
 
   constructor(readonly name: string, private readonly context: LogContext) {}
 

@@ -53,7 +53,7 @@ export class RoomLog {
   #behindSince: number | null
   #hasRead = false
   /** The calls of `follow` and `block` that the log may lack. */
-  readonly #dueCalls = new Map<Identity, boolean | null>()
+  readonly #dueCalls = new Map<Identity, Call>()
   /** The ids of this load's appends begin with it. */
   #idPrefix = newIdPrefix()
   #appends = 0
@@ -113,8 +113,8 @@ export class RoomLog {
   }
 
   /** Makes the next append hold a call. */
-  noteCall(...[identity, isFollowed]: Call): void {
-    this.#dueCalls.set(identity, isFollowed)
+  noteCall(...call: Call): void {
+    this.#dueCalls.set(call[0], call)
   }
 
   /** Reads what is due. */
@@ -131,13 +131,13 @@ export class RoomLog {
     if (this.isLongAgo(this.context.feed.polledAt)) this.expect('rest')
     for (let tries = 0; tries < triesMax; tries += 1) {
       await this.read()
-      const calls = [...this.#dueCalls]
+      const calls = [...this.#dueCalls.values()]
       const bodies = await this.#pack(this.packer.missing(this.stored, calls))
       this.needsRefill = false
       if (bodies.length === 0) return tries > 0
       const isInLog = await this.send(bodies, 'add')
       if (!isInLog || this.needsRefill || this.#dropped.hasRevived) continue
-      for (const [identity, call] of calls) if (this.#dueCalls.get(identity) === call) this.#dueCalls.delete(identity)
+      for (const call of calls) if (this.#dueCalls.get(call[0]) === call) this.#dueCalls.delete(call[0])
       return true
     }
     throw this.#contention()
@@ -310,15 +310,19 @@ export class RoomLog {
   /** A compaction may be older than rows that this server has read before, so it counts only with the whole log. */
   #takeCalls(rows: readonly Row[], isWhole: boolean): void {
     const calls = callsIn(isWhole ? rows : rows.filter(({ isCompaction }) => isCompaction !== true))
-    for (const identity of this.#dueCalls.keys()) calls.delete(identity)
+    for (const [identity, , isTakeover] of this.#dueCalls.values())
+      if (isTakeover !== true || calls.get(identity) === true) calls.delete(identity)
     this.replica.signing?.applyStoredCalls(calls)
   }
 
   /** Only a load ends a follow that another server's list has taken over. */
   #restoreCalls(rows: readonly Row[]): void {
     const { signing, limits, writer } = this.replica
-    signing?.journal.calls.restore(callsIn(rows, this.#dueCalls), limits.followsMax)
+    const calls = callsIn(rows, this.#dueCalls.values())
+    signing?.journal.calls.restore(calls, limits.followsMax)
     signing?.journal.calls.store(writer)
+    for (const [identity, isFollowed] of this.#dueCalls.values())
+      if (isFollowed === null && calls.get(identity) === true) this.noteCall(identity, null, true)
   }
 
   #parse(body: string): Row {

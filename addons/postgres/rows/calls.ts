@@ -10,7 +10,12 @@ import type { Call, Row } from './row.js'
  */
 export function lastCallsIn(rows: readonly Row[], later: Iterable<Call> = []): Map<Identity, boolean | null> {
   const inOrder = [...rows.filter((row) => row.isCompaction === true), ...rows.filter((row) => row.isCompaction !== true)]
-  return new Map([...inOrder.flatMap(({ calls = [] }) => calls), ...later])
+  const last = new Map<Identity, boolean | null>()
+  for (const [identity, isFollowed, isTakeover] of [...inOrder.flatMap(({ calls = [] }) => calls), ...later]) {
+    // A block may be committed between a load and that load's takeover.
+    if (isTakeover !== true || last.get(identity) !== false) last.set(identity, isFollowed)
+  }
+  return last
 }
 
 /** Returns the calls that still apply. */

@@ -46,8 +46,8 @@ export type Claim = [author: string, have: Seq, ranges: [Seq, Seq][]]
 /** An expiry that has moved without a change of its name. */
 export type Extension = [kind: string, text: string, end: number]
 
-/** A call of `follow` or `block`. Null ends the earlier one. */
-export type Call = [identity: Identity, isFollowed: boolean | null]
+/** A call of `follow` or `block`. Null ends the earlier one, but a list's takeover of a follow ends no block. */
+export type Call = [identity: Identity, isFollowed: boolean | null, isTakeover?: true]
 
 export type RowHead = {
   /** The writing server's clock. */

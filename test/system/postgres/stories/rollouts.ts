@@ -7,7 +7,7 @@ import type { RoomOptions } from '../../../../addons/entries/rooms.js'
 import { followGraph, signed } from '../../../../addons/entries/signed.js'
 import { hour } from '../../../promises/world/time.js'
 import { person } from '../../../addons/signed/hosts.js'
-import { add, elements, inRoom, type Fleet, type Story } from '../fleet.js'
+import { add, atNext, elements, inRoom, type Fleet, type Story } from '../fleet.js'
 
 const ann = person('ann').id
 
@@ -19,8 +19,7 @@ async function storeAnnsWrite(fleet: Fleet): Promise<void> {
 
 async function openFollowing(fleet: Fleet, follow: (typeof ann)[]) {
   const follows = await signed({ keys: person('pub').keys, device: 'one', follow })
-  const server = await fleet.server({ polls: true, options: () => ({ signed: follows }) })
-  return { follows, server, store: await server.open('signed') }
+  return { follows, store: await (await fleet.server({ polls: true, options: () => ({ signed: follows }) })).open('signed') }
 }
 
 export const rollouts = {
@@ -54,7 +53,7 @@ export const rollouts = {
   async 'keeps the lines of a blocked identity for a week of compactions'(fleet) {
     await storeAnnsWrite(fleet)
     for (const [days, size] of [[6.9, 1], [7.1, 0]] as const) {
-      const { server, store, follows } = await openFollowing(fleet, [ann])
+      const { store, follows } = await openFollowing(fleet, [ann])
       follows.block(ann)
       await store.settled({ disk: true })
       await store.compact()
@@ -62,10 +61,7 @@ export const rollouts = {
       await store.compact()
       follows.follow(ann)
       await store.settled({ disk: true })
-      const next = await openFollowing(fleet, [ann])
-      assert.equal(next.store.set('s').size, size)
-      // The next week passes between two polls. A server that sleeps through the block would put the line back.
-      for (const one of [server, next.server]) await one.close()
+      assert.equal((await openFollowing(fleet, [ann])).store.set('s').size, size)
     }
   },
 
@@ -102,6 +98,24 @@ export const rollouts = {
       await next.compact()
       await next.settled({ disk: true })
     }
+  },
+
+  async "keeps a block when another server's list takes the earlier follow over at that moment"(fleet) {
+    await storeAnnsWrite(fleet)
+    const caller = await openFollowing(fleet, [])
+    caller.follows.follow(ann)
+    await caller.store.settled({ disk: true })
+    const follows = await signed({ keys: person('pub').keys, device: 'one', follow: [ann] })
+    const listing = await fleet.server({ polls: true, options: () => ({ signed: follows }) })
+    atNext(listing, 'add', async (send) => {
+      caller.follows.block(ann)
+      await caller.store.settled({ disk: true })
+      return send()
+    })
+    const store = await listing.open('signed')
+    await fleet.sleep(2_000)
+    const stores = [caller.store, store, (await openFollowing(fleet, [ann])).store]
+    assert.deepEqual(stores.map((one) => one.set('s').size), [0, 0, 0])
   },
 
   async 'keeps the lines of an identity that another server has followed since the load'(fleet) {
