@@ -27,14 +27,17 @@ export async function replaceRoom(tab: Tab, id: string, how: Replacement, option
   const recording = record(tab, id, how, { timeoutMs, discard })
   const room = await tab.whileRecording(id, recording)
   let refusal: Error | undefined
-  const stopWatching = tab.active?.moves.watch(room, (error) => {
+  let goesOn = false
+  const stopWatching = tab.active?.moves.watch(room, (error, isRetried) => {
     refusal = error
+    goesOn = isRetried
   })
   const cause = (): Error | null => tab.conditions()(context.catalog.find(room) ?? groupIn(context.catalog.value, id)).error
   return context.until(() => {
     const next = context.catalog.value.groups.find((group) => group.room === room || group.former.includes(room))
     if (next !== undefined) return isFinished(tab, next) && next
-    if (refusal === undefined && groupIn(context.catalog.value, id).move?.room === room) return false
+    // A move that is given up must have left the catalog, or it would lock the caller's next call.
+    if (!goesOn && groupIn(context.catalog.value, id).move?.room === room) return false
     throw refusal ??
       new GossipError('ERR_RIGHT', 'the pub has refused the new room, or another move came first; this call changed nothing.')
   }, { timeoutMs, outcome: 'the work continues in the background, and groups.list will have the new link', cause }).finally(

@@ -47,16 +47,19 @@ const forbiddenMsMax = 1_000
 /** The refusals of changes that no device need ever take. Waiting for those would let a member block the move. */
 const invalidCodes: readonly string[] = ['name', 'part', 'body', 'impostor', 'right', 'signature'] satisfies RefusalCode[]
 
+/** `isRetried` says that the move stays in the catalog. Otherwise it is about to be removed. */
+type OnRefusal = (error: Error, isRetried: boolean) => void
+
 export class GroupMoves {
   /** The calls that wait for a move. A refusal that reaches none is reported. */
-  readonly #callers = new Set<{ room: string; onRefusal(refusal: Error): void }>()
+  readonly #callers = new Set<{ room: string; onRefusal: OnRefusal }>()
   /** The groups whose move runs. A renewal's copy can outlast its stream. */
   readonly #running = new Set<string>()
 
   constructor(private readonly context: GroupsContext, private readonly parts: Parts) {}
 
   /** Calls `onRefusal` if the pub refuses the move to `room`. Returns a function that ends this. */
-  watch(room: string, onRefusal: (refusal: Error) => void): () => void {
+  watch(room: string, onRefusal: OnRefusal): () => void {
     const caller = { room, onRefusal }
     this.#callers.add(caller)
     return () => void this.#callers.delete(caller)
@@ -173,7 +176,7 @@ export class GroupMoves {
     const isOwn = hasBeenOwner(group) || isOwner || (group.isCreator && state === 'unknown')
     const callers = [...this.#callers].filter((caller) => caller.room === move.room)
     const waiting = isOwn && !isClosed ? waitingError(refusal) : null
-    for (const caller of callers) caller.onRefusal(waiting ?? refusal)
+    for (const caller of callers) caller.onRefusal(waiting ?? refusal, waiting !== null)
     if (waiting !== null) throw waiting
     if (callers.length === 0) this.context.report(abandonedError(refusal), id)
     answers.delete(room)

@@ -185,5 +185,22 @@ export const removalStories = {
     await world.sleep(1_000)
     assert.deepEqual([bob.row(id).link, await ann.savedItems(id)], [link, ['milk', 'tea']])
     assert.match(bob.errors.join(), /ERR_RIGHT.*old link still works.*owner/)
+  },
+
+  async 'has given up the move of a member who is not the owner when the call rejects, also on a slow disk'(world) {
+    const { ann, id, link } = await world.family()
+    const bob = await world.member('bob', link)
+    const write = bob.write.bind(bob)
+    bob.write = async (version, text) => {
+      // Anything that happens during the write may wake the call.
+      bob.groups.open(id).then((store) => store.counter('likes').increment(), ignore)
+      await world.sleep(200)
+      return write(version, text)
+    }
+    for (const call of ['move', 'renew'] as const) {
+      await assert.rejects(bob.groups[call](id), { code: 'ERR_RIGHT' })
+      assert.equal(bob.row(id).isMoving, false)
+    }
+    assert.deepEqual(await ann.savedItems(id), ['milk'])
   }
 } satisfies Record<string, Story>
