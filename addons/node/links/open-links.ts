@@ -73,7 +73,6 @@ export class OpenLinks {
       farEnd: link.uri === null ? 'visitor' : 'server'
     })
     extension.attach(session)
-    session.sender.allowUnparsed()
     this.#all.set(link, { link, connection, extension, session, isDraining: false })
     pipeFrames(stream, connection, this.core.limits)
   }

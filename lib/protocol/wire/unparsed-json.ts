@@ -6,6 +6,14 @@
  */
 import { isObject, type Json } from '../../base/json.js'
 import { parseJson } from '../../base/parse-json.js'
+import type { Source } from '../../base/pull.js'
+
+/**
+ * For the `source` of each session's stream, a twin that may leave bodies unparsed. The codec reads
+ * the twin if it is given that very function. Any stage in between is another function, so it gets
+ * ordinary frames.
+ */
+export const unparsedSources = /* @__PURE__ */ new WeakMap<object, Source<unknown>>()
 
 /** A JSON array as text. */
 class UnparsedJson {
