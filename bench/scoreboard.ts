@@ -23,13 +23,14 @@ type Contest = {
 const contests: Record<string, Contest> = {
   store: { title: 'Changes from one host to another, on different names', rates: /^changes\/s/ },
   increments: { title: 'Increments of the same 1,000 names', rates: /^increments\/s/ },
+  pipeline: { title: "A write in the README's chain of three hosts, in µs of CPU of all three processes" },
   latency: { title: 'Delay of one change, with one every 5 ms; rare changes come every 60 ms, in a new process' },
   ring: { title: 'Eight hosts at 1,000 changes a second' },
   routes: { title: 'Simulated meshes on lines of 20 to 150 ms, without packet loss; each run has other lines' },
   reconnect: { title: 'Bytes of a reconnect; rivals hold a tenth of our names or fewer, but as many writers' },
   sources: { title: 'Simulated first sync of 5 MB from three peers, at 10 Mbit/s; each run has other lines' },
   lines: { title: 'First sync of pages over slow lines', rates: /pages that finished/, derived: /times the time/ },
-  idle: { title: 'An idle connection; rivals hold a hundredth of our names, which we hash once in the first 20 s' },
+  idle: { title: 'An idle connection after the last write; we first hash all names once' },
   stalled: { title: 'Growth of the heap while a peer is stopped' },
   signed: { title: 'Signed changes for each second of CPU', rates: /./ },
   social: {

@@ -5,6 +5,7 @@ import type * as Journals from '../../addons/entries/journal.js'
 import type * as Nodes from '../../addons/entries/node.js'
 import { setTimeout } from 'node:timers/promises'
 import { built } from '../built.js'
+import { cartOf, type Session } from '../cart.js'
 import { cpuMs, serve } from '../deeds.js'
 import { untilImaged } from '../images.js'
 
@@ -14,8 +15,6 @@ const [system = '', host = ''] = process.argv.slice(2)
 const sessionsAtOnce = 50
 const countersAtOnce = 5_000
 const dayMs = 86_400_000
-
-type Session = { user: number; cart: { sku: string; count: number; cents: number; title: string; ok: boolean }[] }
 
 /** What is measured of both systems. A write resolves when the journal and every peer have it. */
 type Subject = {
@@ -76,13 +75,6 @@ async function redis(address: string, peer: string): Promise<Subject> {
     size: async () => Number(await send('DBSIZE')),
     save: () => send('SAVE')
   }
-}
-
-/** A cart of about so many bytes of JSON. */
-function cartOf(bytes: number): Session['cart'] {
-  const itemBytes = 70
-  const length = Math.round(bytes / itemBytes)
-  return Array.from({ length }, (_, i) => ({ sku: `sku-${i}`, count: i, cents: 1_999, title: 'A thing', ok: true }))
 }
 
 let subject: Subject

@@ -1,56 +1,64 @@
 /**
- * Measures hosts that hold many names and have no work: bytes and CPU a second, in the first minute
- * after the last write.
+ * Measures hosts that hold many names and have no work, for two minutes after the last write.
  *
- * A host with a peer hashes new cells for its audits after the next ping. That work is done once,
- * in the first seconds. So their CPU is given as a sum, and only the remaining time as a rate.
+ * In the first minute, we hash the new cells for our audits, and V8 shrinks the heap of every system.
+ * That work is done once, so it is given as a sum. The rates are those of the second minute. The rate
+ * of CPU is the median of its spans, so that a late garbage collection is not taken for a rate.
  */
 import { setTimeout } from 'node:timers/promises'
 import type { Bench } from '../bench.js'
-import { atMost, plain, type Outcome } from '../figures.js'
+import { atMost, median, plain, type Outcome } from '../figures.js'
 import type { Host } from '../host.js'
 import { pair } from './pair.js'
 
-const firstSeconds = 20
-const [firstCpu, laterCpu] = [`CPU of the first ${firstSeconds} s, ms`, `CPU after ${firstSeconds} s, ms/s`]
+/** A span has two of our ping rounds. */
+const spanSeconds = 10
+const cpuRate = 'CPU after a minute, ms/s'
 
 export async function idle(bench: Bench): Promise<Outcome> {
-  const names = bench.size(1_000_000, 100_000)
-  const seconds = bench.size(60, 30)
+  const count = bench.size(100_000, 10_000)
+  const names = `${count.toLocaleString('en')} names`
+  bench.remarks.push(`each system holds ${names}, and the rate of CPU is the median of spans of ${spanSeconds} s`)
   const subjects = bench.present(['ours', 'scuttlebutt', 'EBT'])
   const { figures, notes } = await bench.together(subjects, 'bytes/s', async (subject) => {
-    const count = subject === 'ours' ? names : 10_000
     const { a, b } = await pair(bench, subject, { count: 0, names: 0 })
     // Only a system that cannot tell when its peer holds all is asked for its sum.
     await a.do('offer', { count })
     if (await a.do('settled') === null) await b.do('reach', count, count)
-    return watch(a, seconds)
+    return watch(a, bench.size(6, 1))
   })
-  const aimed = (subject: string, part: string, at: number) =>
-    plain(`${subject}, ${part}`, figures.get(`${subject}: ${part}`), atMost(at))
+  const aimed = (part: string, at: number) => plain(`ours, ${part}`, figures.get(`ours: ${part}`), atMost(at))
   return {
     row: 'idle',
-    title: `an idle link with ${names.toLocaleString('en')} names (rivals: 10,000)`,
+    title: `an idle link with ${names}`,
     figures: [...figures.values()],
     notes,
-    verdicts: [
-      ...aimed('ours', 'out, bytes/s', 100),
-      ...aimed('ours', 'in, bytes/s', 100),
-      ...aimed('ours', laterCpu, 2)
-    ]
+    verdicts: [...aimed('out, bytes/s', 100), ...aimed('in, bytes/s', 100), ...aimed(cpuRate, 2)]
   }
 }
 
-async function watch(host: Host, seconds: number): Promise<Record<string, number>> {
-  const [before, beforeMs] = [await host.do('traffic'), await host.do('cpuMs')]
-  await setTimeout(firstSeconds * 1_000)
-  const betweenMs = await host.do('cpuMs')
-  await setTimeout((seconds - firstSeconds) * 1_000)
-  const [after, afterMs] = [await host.do('traffic'), await host.do('cpuMs')]
+/** `spans` make up a minute, which a quick run shortens. */
+async function watch(host: Host, spans: number): Promise<Record<string, number>> {
+  const first = await cpuOfSpans(host, spans)
+  const before = await host.do('traffic')
+  const second = await cpuOfSpans(host, spans)
+  const after = await host.do('traffic')
   return {
-    'out, bytes/s': (after.written - before.written) / seconds,
-    'in, bytes/s': (after.read - before.read) / seconds,
-    [firstCpu]: betweenMs - beforeMs,
-    [laterCpu]: (afterMs - betweenMs) / (seconds - firstSeconds)
+    'out, bytes/s': (after.written - before.written) / spans / spanSeconds,
+    'in, bytes/s': (after.read - before.read) / spans / spanSeconds,
+    'all CPU of the first minute, ms': first.reduce((sum, ms) => sum + ms),
+    'all CPU of the second minute, ms': second.reduce((sum, ms) => sum + ms),
+    [cpuRate]: median(second) / spanSeconds
   }
+}
+
+async function cpuOfSpans(host: Host, spans: number): Promise<number[]> {
+  const spentMs: number[] = []
+  for (let beforeMs = await host.do('cpuMs'); spentMs.length < spans;) {
+    await setTimeout(spanSeconds * 1_000)
+    const afterMs = await host.do('cpuMs')
+    spentMs.push(afterMs - beforeMs)
+    beforeMs = afterMs
+  }
+  return spentMs
 }
