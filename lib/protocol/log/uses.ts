@@ -77,9 +77,10 @@ export function startOf(name: Name): number | undefined {
  * ahead. The name's expiry would then join both uses.
  */
 export function endOfUse({ expiry }: Name, start = 0): Expire {
-  const list = expiry?.uses?.list ?? []
+  if (expiry?.uses == null) return expiry?.expire ?? null
+  const { list } = expiry.uses
   const at = countBefore(list, ({ to }) => to <= start)
-  return at < list.length - 1 ? (list[at] as Use).to : expiry?.expire ?? null
+  return at < list.length - 1 ? (list[at] as Use).to : expiry.expire
 }
 
 /** The end of the last use that a name no longer shows; 0 if it shows all its cells. */

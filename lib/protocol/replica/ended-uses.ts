@@ -49,7 +49,7 @@ export function mayLackAdds({ clockSetback, limits }: Replica, name: Name, since
   const { expiry } = name
   if (expiry === null) return false
   // The journal tells neither which names were dropped, nor how long the set's first cell took to arrive.
-  const lostTo = Math.max(expiry.lostTo, Math.min(clockSetback.loadedOverAt, expiry.since - limits.skewMsMax))
+  const lostTo = Math.max(expiry.notes.lostTo, Math.min(clockSetback.loadedOverAt, expiry.since - limits.skewMsMax))
   return since < lostTo && (since > 0 || name.someCells(1, ({ expire }) => momentOf(expire) <= lostTo).length > 0)
 }
 
@@ -117,8 +117,9 @@ function countOldest(list: readonly Use[], test: (index: number) => boolean): nu
 }
 
 /** Call after a change was stored. If it has taken the space of ended uses (`Quota.exceeded`), they go now. */
-export function makeSpaceInName(replica: Replica, { author, name: { expiry } }: Change): void {
-  if (expiry?.uses == null || replica.quota.fillOf(author) <= 1) return
+export function makeSpaceInName(replica: Replica, change: Change): void {
+  const { expiry } = change.name
+  if (expiry?.uses == null || replica.quota.fillOf(change.author) <= 1) return
   dropUses(replica, expiry, countOldest(expiry.uses.list, (index) => overAtOf(replica, expiry, index) < Infinity))
 }
 
@@ -129,9 +130,9 @@ export function noteLateQuote({ clock, lifetimes }: Replica, change: Change): vo
   const start = lifetimes.startOf(change)
   const isStray = twin !== undefined && start < oldestStartOf(twin)
   if (!isStray && !lifetimes.isPast(kind, undefined, change.expire)) return
-  expiry.lateQuoteAt = clock()
+  expiry.note('lateQuoteAt', clock())
   // Peers may have dropped that use, even if this host has never had it.
-  if (twin?.expiry != null) twin.expiry.lostTo = Math.max(twin.expiry.lostTo, start + 1)
+  twin?.expiry?.noteLost(start + 1)
 }
 
 /**
@@ -142,7 +143,7 @@ export function dropStrayQuotes(replica: Replica, name: Name): void {
   const { markers, expiry } = name
   if (markers === undefined || expiry === null || !name.kind.startsWith('counter')) return
   const { clock, lifetimes, limits, log } = replica
-  if (clock() < (markers.expiry?.lateQuoteAt ?? 0) + limits.skewMsMax) return
+  if (clock() < (markers.expiry?.notes.lateQuoteAt ?? 0) + limits.skewMsMax) return
   const keptFrom = name.isEmpty ? endsAt(name) : oldestStartOf(name)
   const isStray = (quote: Change): boolean => {
     const start = lifetimes.startOf(quote)

@@ -76,7 +76,8 @@ export class Resends {
     const soon = clock() + limits.skewMsMax
     const isLive = ({ expire }: Change): boolean => expire !== null && momentOf(expire) > soon
     // A live cell proves nothing about old cells that have come back since.
-    const isKept = (cell: Change): boolean => isLive(cell) && cell.arrival > (value.expiry?.oldCellArrival ?? 0) && isHeld(cell)
+    const isKept = (cell: Change): boolean =>
+      isLive(cell) && cell.arrival > (value.expiry?.notes.oldCellArrival ?? 0) && isHeld(cell)
     if (has(value, (cell) => isKept(cell) && cell.author.host !== peer?.host)) return
     // A peer that has missed an extension may have written its own cells after it had dropped the others.
     // A large value is worth a guess: if one of them arrived before that extension, it had missed none.

@@ -60,7 +60,7 @@ const mayDiffer = {
     'JournalWriter.written.end',
     'OverwrittenCells.givenTo',
     'Repeats.origins',
-    'Expiry.oldCellArrival'
+    'Expiry.notes.oldCellArrival'
   ],
   'caches of the last lookup': ['Cells.cached', 'Names.cached', 'Names.group', 'Names.text', 'Names.hash', 'Names.row'],
   'the twins have different journals and clocks': ['JournalWriter.journal', 'VirtualClock'],
