@@ -75,7 +75,7 @@ export class Editors {
     // Another device erases an outdated edit with its stamp plus 1 (watch-edits.ts), which must lose against this one.
     const stamps = edits.map(([field]) => this.#stampToExceed(row, own, field) + 2)
     const stamp = Math.max(Math.floor(port.clock()) * stampsPerMs, ...stamps)
-    const expire = store.register(row).expire ?? (store.expireDefault === null ? undefined : 'never')
+    const expire = store.register(row).expire ?? 'never'
     together(store, () => {
       for (const [field, value] of edits) {
         const name = fieldName(row, field)

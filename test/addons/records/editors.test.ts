@@ -116,6 +116,16 @@ test('hides the edits of a blocked editor, and keeps edits as long as their exte
   t.equal(holdsText(anns, 'closed'), false)
 })
 
+test('keeps an edit that is made after its row has lost its expiry, although an earlier edit expires', async (t) => {
+  const { clock, anns, bobs, id, update, states } = start(0, 60_000)
+  update(bobs, { state: 'closed' })
+  issuesOf(anns).extend(id, 'never')
+  clock.run(500)
+  update(bobs, { state: 'reopened' })
+  clock.run(100_000)
+  t.equal(states(), 'reopened,reopened,reopened')
+})
+
 test('shows the earlier value while an editor is unfollowed, also in views, and calls the listeners', async (t) => {
   const world = new World()
   const [anns, bobs] = [world.device(ann), world.device(bob)]
