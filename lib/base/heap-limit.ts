@@ -20,10 +20,10 @@ const mb = 2 ** 20
 
 const nodeProcess = (): Process => (globalThis as unknown as { process: Process }).process
 
-/** False in pages, and in edge runtimes and Bun, which report no limit of V8. */
+/** True only in Node. Edge runtimes and Bun report no limit of V8, and Deno needs permissions for it. */
 export function canMeasureHeap(): boolean {
-  const { process } = globalThis as { process?: { versions?: Record<string, string | undefined>; getBuiltinModule?: unknown } }
-  return process?.getBuiltinModule !== undefined && Boolean(process.versions?.['v8']) && process.versions?.['bun'] === undefined
+  const { process } = globalThis as { process?: { versions?: { v8?: string }; getBuiltinModule?: unknown } }
+  return Boolean(process?.getBuiltinModule && process.versions?.v8) && !('Deno' in globalThis || 'Bun' in globalThis)
 }
 
 /** The bytes in use, with the garbage. */

@@ -32,7 +32,7 @@ if (!skip) {
   install(process.env['TARBALL'] ?? pack(project), project)
   for (const name of ['react', 'react-dom', 'zone.js'])
     symlinkSync(join(here, 'node_modules', name), join(project, 'node_modules', name), 'junction')
-  for (const name of ['smoke.mjs', 'zone.mjs']) copyFileSync(join(here, name), join(project, name))
+  for (const name of ['smoke.mjs', 'grow.mjs', 'zone.mjs']) copyFileSync(join(here, name), join(project, name))
 }
 
 /** Runs a command in a new folder of the project. Returns its output, and its error if it failed or did not end by itself. */
@@ -89,6 +89,10 @@ test('two nodes replicate over TCP and WebSockets, and keep a journal, under Den
   ])
   t.equal(deno, 'tcp 5 5\nws 10 10\njournal 10\n', 'Deno')
   t.equal(bun, 'tcp 5 5\nws 10 10\njournal 10\n', 'Bun')
+})
+
+test('a store grows under Deno without any permission', { skip }, async (t) => {
+  t.equal(await run(join(here, 'node_modules/.bin/deno'), 'run', '--no-prompt', join(project, 'grow.mjs')), '2000\n')
 })
 
 test(
