@@ -60,7 +60,7 @@ export function broken(cause: unknown): GossipError {
 /** Returns the error for a failed dial. */
 export function unreached(cause: unknown): GossipError {
   const why = whyOf(cause)
-  const isRefusedElsewhere = /ECONNREFUSED (?!127\.|::1:)/.test(why)
+  const isRefusedElsewhere = /ECONNREFUSED (?!127\.|::1:)\S+:\d/.test(why)
   const hint = isRefusedElsewhere ? '; a server that was given only a port listens only on its loopback' : ''
   return noConnection({ why: why + hint, cause })
 }

@@ -114,6 +114,7 @@ test('fails to listen without a host when the port is taken at ::1', { skip: !ha
 test('tells a dialler that a port alone means the loopback when another machine refuses it', async (t) => {
   const hint = /only a port.*loopback/
   t.match(unreached(new Error('connect ECONNREFUSED 192.0.2.1:4000')).message, hint)
+  t.doesNotMatch(unreached(new Error('connect ECONNREFUSED /run/alpha.sock')).message, hint)
   t.doesNotMatch(unreached(new Error('getaddrinfo ENOTFOUND alpha.example')).message, hint)
   const connected = deferred<GossipError | null>()
   connect(await freePort(), 'localhost', connected.resolve)
