@@ -73,13 +73,11 @@ export class FirstPeers {
     this.#stopIfDone()
   }
 
-  /** Returns whether the host was in doubt. */
-  forget(host: string): boolean {
-    const { size } = this
+  /** A review must follow. */
+  forget(host: string): void {
     if (this.#gone?.host === host) this.#gone = null
     for (const [session, doubt] of this.#open) if (doubt.host === host) this.#open.delete(session)
     this.#stopIfDone()
-    return this.size < size
   }
 
   #startTimer(core: Core, ms: number): () => void {

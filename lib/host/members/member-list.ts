@@ -120,6 +120,11 @@ export class MemberList {
     }
   }
 
+  /** Forgets a host if it is only recalled. */
+  forgetRecalled(host: string, now: number): void {
+    if (this.missing.has(host) && !this.#entries.has(host)) this.#forget(host, now)
+  }
+
   /** Applies an entry from a peer. Returns false if `membersMax` leaves no space for it. */
   learn(entry: MemberEntry, now: number): boolean {
     const known = this.#entries.get(entry.host)
@@ -145,7 +150,7 @@ export class MemberList {
     if (isLinked) this.#linked.add(host)
     else this.#linked.delete(host)
     this.#judge(host, now)
-    for (const other of this.missing.keys()) if (!this.#entries.has(other)) this.#forget(other, now)
+    for (const other of this.missing.keys()) this.forgetRecalled(other, now)
   }
 
   /**
@@ -175,7 +180,7 @@ export class MemberList {
   remove(host: string, now: number): void {
     const known = this.#entries.get(host)
     if (known !== undefined) this.learn({ ...known, madeAt: now, state: 'left' }, now)
-    else if (this.missing.has(host)) this.#forget(host, now)
+    else this.forgetRecalled(host, now)
   }
 
   /** Does what is due: the next count, telling of lost links, and ageing. */

@@ -126,6 +126,22 @@ test("is not coherent after a restart until it has a member's list, when it has 
   t.equal((await restart(alpha)).coherent, true, 'members that have left are forgotten')
 })
 
+test('is coherent alone, also after later restarts, once the members of its earlier run are forgotten', async (t) => {
+  const [clock, shelf] = [new Clock(), new Shelf(new Chance(1), { durable: 'sync' })]
+  const start = (): Store => storeAt(clock, 'alpha', { expect: 'all', journal: shelf.open(clock) })
+  const [first, beta] = [start(), storeAt(clock, 'beta', { expect: 'all' })]
+  join(first.createStream(), beta.createStream())
+  clock.run(2_000)
+  for (const store of [beta, first]) await doneIn(clock, 2_000, store.close())
+  const second = start()
+  t.deepEqual(doubtsOf(second), ['beta missing'])
+  second.forget('beta')
+  t.equal(second.coherent, true)
+  clock.run(100)
+  await doneIn(clock, 2_000, second.close())
+  t.equal(start().coherent, true)
+})
+
 test('is not coherent when it keeps the names of servers from an expected peer that may be a server', async (t) => {
   t.capture(process, 'emitWarning')
   const cases: [StoreOptions['authorize'], string[]][] = [
