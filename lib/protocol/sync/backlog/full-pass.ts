@@ -92,7 +92,7 @@ export class FullPass {
   /** Call if the change from `next` is sent. */
   sent(change: Change): void {
     if (change.arrival <= this.end || this.isChasing) return
-    const { name, author } = change
+    const { name, author, part } = change
     if (this.row <= this.addedFrom) {
       const { end } = this.replica.log.names.cells
       // A pub cannot see which name a group's marker belongs to. So it sends all that was added before.
@@ -100,7 +100,7 @@ export class FullPass {
     }
     if (this.isRemoval(change)) this.oweValue(change)
     // A counter would show its deleted counts without the markers that quote them.
-    else if (name.markers !== undefined) this.oweAll(name.markers.cells(author.id), owedMax / 2)
+    else if (name.markers !== undefined) this.oweAll(name.markers.cells(author.id + part), owedMax / 2)
   }
 
   /** Whether the pass has sent a change, or has found that the peer does not need it. */

@@ -103,27 +103,33 @@ test('sends a removal before the claim of a full pass when it has dropped a clai
   t.end()
 })
 
-test('sends the markers of a deleted counter before the claim of a full pass', async (t) => {
-  const seen = new Set<number>()
-  for (let deleteAt = 40; deleteAt < 100; deleteAt += 10) {
-    const network = new Network({ hosts: { limits: { batchBytes: 2_000 } }, links: { bytesPerMs: 25, windowBytes: 2_000 } })
-    const [{ store }, reader] = [network.add('a'), network.add('b')]
-    const write = (step: number): unknown => store.register(`cell ${step % 50}`).write('x'.repeat(1_000))
-    for (let step = 0; step < 50; step += 1) write(step)
-    store.counter('visits').increment(10)
-    network.link('a', 'b')
-    void reader.store.ready().then(() => seen.add(reader.store.counter('visits').value))
-    for (let step = 0; step < 200; step += 1) {
-      for (const i of [0, 1]) write(2 * step + i)
-      if (step === deleteAt) store.delete({ kind: 'counter', name: 'visits' })
-      store.counter('visits').increment(step === deleteAt ? 1 : 0)
-      network.run(40)
-      await new Promise(setImmediate)
+for (const which of ['lasting', 'expiring']) {
+  test(`sends the markers of a deleted ${which} counter before the claim of a full pass`, async (t) => {
+    const seen = new Set<number>()
+    for (let deleteAt = 40; deleteAt < 100; deleteAt += 10) {
+      const network = new Network({ hosts: { limits: { batchBytes: 2_000 } }, links: { bytesPerMs: 25, windowBytes: 2_000 } })
+      const [{ store }, reader] = [network.add('a'), network.add('b')]
+      const write = (step: number): unknown => store.register(`cell ${step % 50}`).write('x'.repeat(1_000))
+      for (let step = 0; step < 50; step += 1) write(step)
+      store.counter('visits').increment(10, which === 'lasting' ? {} : { expire: store.now() + 3_600_000 })
+      network.link('a', 'b')
+      void reader.store.ready().then(() => seen.add(reader.store.counter('visits').value))
+      for (let step = 0; step < 200; step += 1) {
+        for (const i of [0, 1]) write(2 * step + i)
+        if (step === deleteAt) {
+          // The pass visits some of the added rows anyway, so the markers must not be the first.
+          for (let i = 0; i < 100; i += 1) store.counter(`added ${i}`).increment()
+          store.delete({ kind: 'counter', name: 'visits' })
+        }
+        store.counter('visits').increment(step === deleteAt ? 1 : 0)
+        network.run(40)
+        await new Promise(setImmediate)
+      }
     }
-  }
-  t.deepEqual([seen.has(1), seen.has(11)], [true, false])
-  t.end()
-})
+    t.deepEqual([seen.has(1), seen.has(11)], [true, false])
+    t.end()
+  })
+}
 
 test('takes little memory for each slow reader when values that they lack are deleted during their passes', slow, (t) => {
   const [readers, names] = [40, Array.from({ length: 10_000 }, (_, i) => `job ${i}`)]
