@@ -57,18 +57,27 @@ test('deletes the moved counts when the copy deletes a counter, and restarts bef
   t.end()
 })
 
-for (const [which, amount] of [['lower', 10], ['higher', 1_000]] as const) {
+const expiring = { expireDefault: 3_600_000 }
+
+for (
+  const [which, amount, options] of [
+    ['lower', 10],
+    ['higher', 1_000],
+    ['lower, expiring', 10, expiring],
+    ['higher, expiring', 1_000, expiring]
+  ] as const
+) {
   test(`counts exactly when the copy resets a counter, and a peer has reset a ${which} count of the same author`, (t) => {
     const pair = new Pair()
     const { clock, shelf, peer } = pair
-    pair.run(1, true)
+    pair.run(1, true, options)
     const backup = shelf.copy()
-    pair.run(amount, true)
+    pair.run(amount, true, options)
     peer.counter('n').reset()
-    pair.run(5, true)
+    pair.run(5, true, options)
     shelf.putBack(backup, true)
-    pair.run(100, false)
-    const copy = pair.start({ restored: true })
+    pair.run(100, false, options)
+    const copy = pair.start({ ...options, restored: true })
     copy.counter('n').reset()
     clock.run(300)
     link(copy, peer)
