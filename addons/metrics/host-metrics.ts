@@ -101,11 +101,7 @@ export class HostMetrics {
 
   #definePeers(add: Add): void {
     const each = (name: string, help: string, value: (streams: PeerView[]) => number | boolean): void => {
-      add(
-        `peer_${name}`,
-        help,
-        () => byPeer([...this.#hosts()].map(([host, streams]) => [labelOf(host), Number(value(streams))]))
-      )
+      add(`peer_${name}`, help, () => byPeer([...this.#hosts()].map(([host, all]) => [labelOf(host), Number(value(all))])))
     }
     add('peers', 'Peers that are connected.', () => [...this.#hosts().values()].filter(isConnected).length)
     each('connected', '1 while the peer is connected; for (unnamed), how many are.', isConnected)

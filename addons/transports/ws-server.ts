@@ -6,7 +6,7 @@ import type { Server as HttpsServer } from 'node:https'
 import { isIP } from 'node:net'
 import { subprotocol } from '../client/messages.js'
 import { maskedAddress, withoutUserAndQuery } from '../../lib/base/redact-address.js'
-import { GossipError, isError, misuse, reportable } from '../../lib/base/errors.js'
+import { GossipError, messageOf, misuse } from '../../lib/base/errors.js'
 import { failedAdmit, notAdmitted } from '../../lib/base/connection-failures.js'
 import { limits } from '../../lib/base/limits.js'
 import { warn } from '../../lib/base/warn.js'
@@ -114,14 +114,13 @@ type Verdict = { user?: string } | { told: string; error: GossipError }
 async function verdictOn(request: IncomingMessage, isClient: boolean, options: ListenOptions): Promise<Verdict> {
   const { origins, allowsOwnSite, check, admit = () => true, clients } = options
   const refusal = (told: string): Verdict => ({ told, error: notAdmitted({ why: told.replace(/\.$/, '') }) })
-  const textOf = (cause: unknown): string => isError(cause) ? cause.message : String(reportable(cause))
   if (isClient && clients === false) return refusal('this host takes no clients')
   try {
     // Such a page can use only wss://, so DNS rebinding fails at the certificate.
     if (!allowsOwnSite || request.headers.origin !== `https://${request.headers.host}`) checkOrigin(request, origins)
     check?.(request)
   } catch (cause) {
-    return refusal(textOf(cause))
+    return refusal(messageOf(cause))
   }
   try {
     const user = await admit(request)
@@ -132,7 +131,7 @@ async function verdictOn(request: IncomingMessage, isClient: boolean, options: L
     return refusal(`${bareRefusal}: admit has returned neither its user, as a string, nor true`)
   } catch (cause) {
     // This message may name the app's database, or quote a token.
-    return { told: bareRefusal, error: failedAdmit({ why: textOf(cause).replace(/\.$/, ''), cause }) }
+    return { told: bareRefusal, error: failedAdmit({ why: messageOf(cause).replace(/\.$/, ''), cause }) }
   }
 }
 

@@ -9,7 +9,7 @@ import type { Groups, GroupsStreamOptions } from '../../groups/groups.js'
 import { netOf } from '../../../lib/host/core/inspect.js'
 import type { Linkable } from '../../../lib/host/core/link-in-memory.js'
 import { call, checkValues, flag, whole, type Rules } from '../../../lib/base/option-rules.js'
-import { isPublicKey, withOptionsAfterId, type StreamOptions } from '../../../lib/host/core/options.js'
+import { isPublicOption, withOptionsAfterId, type StreamOptions } from '../../../lib/host/core/options.js'
 import { isToken } from '../../../lib/protocol/wire/checks.js'
 import type { RoomsStreamOptions } from '../../rooms/options.js'
 import type { Rooms } from '../../rooms/rooms.js'
@@ -92,7 +92,7 @@ export function replicate(
   const { messageBytesMax, channel = (core && netOf(core)) ?? 'default', onEnd, reopen, signal, ...streamOptions } = given
   checkValues({ onEnd, reopen, channel, messageBytesMax, signal }, ownRules)
   const recognized = recognize(carrier, channel, messageBytesMax)
-  const options = { ...streamOptions, ...recognized.isPublic && { [isPublicKey]: true } }
+  const options = { ...streamOptions, ...recognized.isPublic && { [isPublicOption]: true } }
   const sessions = new ReplicateSessions(store, options, onEnd, reopen, signal)
   const start = ({ take, messageBytesMax: usual = Infinity, isCapped = false, isBytes = false }: Recognized): void => {
     const bytesMax = Math.min(messageBytesMax ?? usual, isCapped ? usual : Infinity)

@@ -2,8 +2,8 @@
  * Tells all hosts of a process when its heap is nearly full, because V8 ends a process that runs out of it.
  *
  * The heap is measured, since the estimates behind `bytesMax` are several times too high for small
- * values, and know nothing of other stores or of the app. But a measurement includes garbage. So the
- * figure that counts falls with each lower measurement, and rises only as the hosts' data grows.
+ * values, and know nothing of other stores or of the app. But a measurement includes garbage. So
+ * `usedBytes` falls with each lower measurement, and rises only as the hosts' data grows.
  * Hosts that do not grow are never refused, however much garbage the app makes.
  */
 import { canMeasureHeap, heapBytes, heapBytesMax } from '../../base/heap-limit.js'
@@ -13,7 +13,7 @@ import type { Core } from './core.js'
 /** The heap counts as full at this share of its limit. V8 gives up when collections leave it over four fifths full. */
 const fullShare = 0.7
 
-/** The figure follows the hosts' estimates this many times over, so that it soon includes the app's own memory. */
+/** `usedBytes` moves by this many bytes for each byte of the hosts' estimates, so it soon includes the app's own memory. */
 const followFactor = 8
 
 /** The heap is measured whenever the hosts' estimates have changed by this much. */
