@@ -7,6 +7,9 @@
  * Each ranking is charged to one visitor that asked for it. A visitor with at least two fewer takes
  * over the charge of a ranking that it shares. When all are in use, it takes the space of a ranking
  * instead. So a few visitors cannot keep the others out, and a popular ranking is the last to end.
+ *
+ * Each page is a ranking. While many later pages of one *list*, which is a prefix and a direction, are
+ * here, they share a `ValueOrder`. So paging through all counters does not scan them for each page.
  */
 import { GossipError } from '../../../base/errors.js'
 import type { Selection } from '../../../base/query.js'
@@ -15,8 +18,12 @@ import { alarmOf, type Alarm } from '../../../base/time.js'
 import type { Core } from '../../core/core.js'
 import type { NameChangeFeed } from './name-change-feed.js'
 import { CounterRanking, type NameFilter } from './ranking.js'
+import { ValueOrder } from './value-order.js'
 
 export const idleMs = 30_000
+
+/** A list is sorted once it has this many later pages, whose scans cost about as much, and until only half remain. */
+const sortedPagesMin = 8
 
 /** A filter of names. Filters with the same `key` must decide alike. */
 export type KeyedFilter = { key: string; fits: NameFilter }
@@ -24,13 +31,15 @@ export type KeyedFilter = { key: string; fits: NameFilter }
 /** Identifies a visitor, by `===`. A caller that is no visitor never loses a ranking in use. */
 export type Visitor = string | symbol
 
-type Held = { ranking: CounterRanking; usedAt: number; visitor: Visitor | undefined }
+/** `list` is null for a first page. */
+type Held = { ranking: CounterRanking; list: string | null; usedAt: number; visitor: Visitor | undefined }
 
 export class RankingCache {
   /** Each is called once, within `idleMs`, to try `find` again. They must only schedule work. */
   readonly waiting = new Set<() => void>()
   /** The least recently used comes first. */
   readonly #byKey = new Map<string, Held>()
+  readonly #orders = new Map<string | null, ValueOrder>()
   readonly #alarm: Alarm
   #ownFilters = 0
 
@@ -48,10 +57,12 @@ export class RankingCache {
     const key = keyOf(selection, filter)
     const known = this.#byKey.get(key)
     if (known === undefined && !this.#makeSpace(visitor)) return null
-    const ranking = known?.ranking ?? new CounterRanking(replica, this.feed, this.slicer, selection, filter?.fits)
+    const list = selection.after === null ? null : JSON.stringify([selection.prefix, selection.descending])
+    const ranking = known?.ranking ??
+      new CounterRanking(replica, this.feed, this.slicer, selection, filter?.fits, this.#orderFor(list, selection))
     const isCharged = known === undefined || this.#hasFewer(visitor, known.visitor)
     this.#byKey.delete(key)
-    this.#byKey.set(key, { ranking, usedAt: time.now(), visitor: isCharged ? visitor : known.visitor })
+    this.#byKey.set(key, { ranking, list, usedAt: time.now(), visitor: isCharged ? visitor : known.visitor })
     this.#alarm(time.now() + idleMs)
     return ranking
   }
@@ -70,6 +81,16 @@ export class RankingCache {
   full(): GossipError {
     const problem = `${this.core.limits.rankingsMax} different queries by value are in use, which is the limit rankingsMax`
     return new GossipError('ERR_FULL', `${problem}; this query was not begun. End another one, or raise the limit.`)
+  }
+
+  #orderFor(list: string | null, selection: Selection): ValueOrder | undefined {
+    if (list !== null && !this.#orders.has(list) && this.#pagesOf(list) + 1 >= sortedPagesMin)
+      this.#orders.set(list, new ValueOrder(this.core.replica, this.feed, selection))
+    return this.#orders.get(list)
+  }
+
+  #pagesOf(list: string | null): number {
+    return [...this.#byKey.values()].filter((held) => held.list === list).length
   }
 
   #makeSpace(visitor: Visitor | undefined): boolean {
@@ -108,6 +129,11 @@ export class RankingCache {
   #end(key: string): void {
     this.#byKey.get(key)?.ranking.end()
     this.#byKey.delete(key)
+    for (const [list, order] of this.#orders) {
+      if (this.#pagesOf(list) >= sortedPagesMin / 2) continue
+      order.end()
+      this.#orders.delete(list)
+    }
   }
 
   #dropIdle(): void {

@@ -1,11 +1,9 @@
 /**
- * Keeps rows of the name table sorted by name and kind, in chunks, so that adding one moves few
- * others.
+ * Keeps rows of the name table sorted by their keys, in chunks, so that adding one moves few others.
  *
  * Only row numbers are stored. A million strings or objects would slow down the garbage collector.
  */
 import { countBefore } from '../../../base/binary-search.js'
-import { byName } from '../../../base/query.js'
 import type { Named } from '../names.js'
 
 /** A chunk is split in two above this size. */
@@ -15,30 +13,35 @@ const chunkMax = 256
  * `from` sorts after the rows of all earlier chunks, and not after any row of this one. `marks` has
  * at least the marks of all its rows.
  */
-type Chunk = { from: Named; rows: number[]; marks: number }
+type Chunk<Key> = { from: Key; rows: number[]; marks: number }
 
-export interface RowKeys {
-  keyOf(row: number): Named
+export interface RowKeys<Key = Named> {
+  /** Sorts after no key. */
+  readonly first: Key
+  order(a: Key, b: Key): number
+  keyOf(row: number): Key
   /** A bit for the sort of a row, by which `runs` skips whole chunks. */
   markOf(row: number): number
-  /** Like `byName(keyOf(row), key)`. */
-  compare(row: number, key: Named): number
+  /** Like `order(keyOf(row), key)`. */
+  compare(row: number, key: Key): number
 }
 
-export class SortedRows {
+export class SortedRows<Key = Named> {
   size = 0
   /** Only the first chunk may be empty. */
-  readonly #chunks: Chunk[] = [{ from: { name: '', kind: '' }, rows: [], marks: 0 }]
+  readonly #chunks: Chunk<Key>[]
 
-  constructor(private readonly keys: RowKeys) {}
+  constructor(private readonly keys: RowKeys<Key>) {
+    this.#chunks = [{ from: keys.first, rows: [], marks: 0 }]
+  }
 
   /** Adds a row, unless it is present. No other row may have its key. */
-  add(row: number, key: Named): void {
+  add(row: number, key: Key): void {
     const { at, rows, index } = this.#find(key)
     if (rows[index] === row) return
     rows.splice(index, 0, row)
     this.size += 1
-    const chunk = this.#chunks[at] as Chunk
+    const chunk = this.#chunks[at] as Chunk<Key>
     chunk.marks |= this.keys.markOf(row)
     if (rows.length <= chunkMax) return
     const [lower, upper] = [rows.slice(0, chunkMax / 2), rows.slice(chunkMax / 2)]
@@ -46,14 +49,14 @@ export class SortedRows {
   }
 
   /** Call this when the mark of the row with a key has changed. */
-  remark(key: Named): void {
+  remark(key: Key): void {
     const at = this.#chunkOf(key)
-    const { from, rows } = this.#chunks[at] as Chunk
+    const { from, rows } = this.#chunks[at] as Chunk<Key>
     this.#chunks[at] = this.#chunkWith(from, rows)
   }
 
   /** Deletes the row with a key, if there is one. */
-  delete(key: Named): void {
+  delete(key: Key): void {
     const { at, rows, index } = this.#find(key)
     const row = rows[index]
     if (row === undefined || this.keys.compare(row, key) !== 0) return
@@ -63,7 +66,7 @@ export class SortedRows {
   }
 
   /** The number of rows that sort before a key. */
-  countBefore(key: Named): number {
+  countBefore(key: Key): number {
     const { at, index } = this.#find(key)
     return this.#chunks.slice(0, at).reduce((sum, { rows }) => sum + rows.length, index)
   }
@@ -85,16 +88,18 @@ export class SortedRows {
    * to the end. The caller may pause between two runs, while rows are added and deleted. Rows
    * without one of the `wanted` marks may be left out.
    */
-  *runs(from: Named, to: Named | null, descending: boolean, wanted = -1): Generator<number[], void, undefined> {
-    const chunks = this.#chunks
-    while (to === null || byName(from, to) < 0) {
+  *runs(from: Key, to: Key | null, descending: boolean, wanted = -1): Generator<number[], void, undefined> {
+    const [chunks, { keys }] = [this.#chunks, this]
+    while (to === null || keys.order(from, to) < 0) {
       const end = to
-      const at = descending ? countBefore(chunks, (one) => end === null || byName(one.from, end) < 0) - 1 : this.#chunkOf(from)
-      const { from: lowest, rows, marks } = chunks[at] as Chunk
+      const at = descending
+        ? countBefore(chunks, (one) => end === null || keys.order(one.from, end) < 0) - 1
+        : this.#chunkOf(from)
+      const { from: lowest, rows, marks } = chunks[at] as Chunk<Key>
       const following = chunks[at + 1]?.from
-      const isEndInside = end !== null && (following === undefined || byName(end, following) < 0)
+      const isEndInside = end !== null && (following === undefined || keys.order(end, following) < 0)
       const run = (marks & wanted) === 0 ? [] : rows.slice(
-        byName(lowest, from) < 0 ? this.#indexIn(rows, from) : 0,
+        keys.order(lowest, from) < 0 ? this.#indexIn(rows, from) : 0,
         isEndInside ? this.#indexIn(rows, end) : rows.length
       )
       yield descending ? run.reverse() : run
@@ -105,21 +110,21 @@ export class SortedRows {
   }
 
   /** Finds the place of the first row that does not sort before a key. */
-  #find(key: Named): { at: number; rows: number[]; index: number } {
+  #find(key: Key): { at: number; rows: number[]; index: number } {
     const at = this.#chunkOf(key)
-    const { rows } = this.#chunks[at] as Chunk
+    const { rows } = this.#chunks[at] as Chunk<Key>
     return { at, rows, index: this.#indexIn(rows, key) }
   }
 
-  #chunkWith(from: Named, rows: number[]): Chunk {
+  #chunkWith(from: Key, rows: number[]): Chunk<Key> {
     return { from, rows, marks: rows.reduce((marks, row) => marks | this.keys.markOf(row), 0) }
   }
 
-  #chunkOf(key: Named): number {
-    return countBefore(this.#chunks, ({ from }) => byName(from, key) <= 0) - 1
+  #chunkOf(key: Key): number {
+    return countBefore(this.#chunks, ({ from }) => this.keys.order(from, key) <= 0) - 1
   }
 
-  #indexIn(rows: readonly number[], key: Named): number {
+  #indexIn(rows: readonly number[], key: Key): number {
     return countBefore(rows, (row) => this.keys.compare(row, key) < 0)
   }
 }

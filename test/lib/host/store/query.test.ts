@@ -12,6 +12,8 @@ import {
 } from '../../../../index.js'
 import { slidingWindow } from '../../../../addons/entries/kinds.js'
 import { createStore as createSmallStore, query } from '../../../../addons/entries/browser.js'
+import { Chance } from '../../../../addons/sim/chance.js'
+import { compareIn, pageOf, selectionOf } from '../../../../lib/base/query.js'
 import { Clock } from '../../../support/clock.js'
 import { slow } from '../../../support/slow.js'
 import { storeAt } from '../../../support/stores.js'
@@ -329,5 +331,69 @@ test('shows the new value of a counter when its numbers have only private fields
     return Number(settled(clock, all).rows[0]?.value)
   })
   t.deepEqual(shown, [250, 750])
+  t.end()
+})
+
+/** Follows `next` to the end, and calls `between` after each page. */
+function pageThrough(store: Store, asked: Query, between = (_page: Page, _after: string | null): void => {}): void {
+  let after: string | null = null
+  do {
+    const page: Page = store.query({ ...asked, after }).value
+    between(page, after)
+    after = page.next
+  } while (after !== null)
+}
+
+test('visits about four times as many names when it pages by value through four times as many', slow, (t) => {
+  const [few, many] = [4_000, 16_000].map((count) => {
+    const store = storeAt(new Clock(), 'alpha')
+    fill(store, 'votes/', count)
+    const { names } = store.replica.log
+    const at = names.at.bind(names)
+    let visits = 0
+    names.at = (row) => (visits += 1, at(row))
+    pageThrough(store, top)
+    return visits
+  }) as [number, number]
+  t.ok(many < 5 * few, `${few} and ${many} visits`)
+  t.end()
+})
+
+test('has the right rows on each of many pages by value while counters change, go and expire', slow, (t) => {
+  for (const descending of [false, true]) {
+    const [clock, chance, faults] = [new Clock(), new Chance(1), [] as unknown[]]
+    const store = storeAt(clock, 'alpha', { limits: { graceMs: 500, skewMsMax: 100 } })
+    const below = (n: number): number => Math.floor(chance.next() * n)
+    const change = (): void => {
+      const name = `${below(9) === 0 ? 'other' : 'votes'}/${below(2_500)}`
+      if (below(5) === 0) store.delete({ kind: 'counter', name })
+      if (below(5) > 0) store.counter(name).increment(below(40) - 20, { expire: below(9) === 0 ? store.now() + 900 : 'never' })
+    }
+    for (let i = 0; i < 4_000; i += 1) change()
+    const asked = { ...top, descending, limit: 40 }
+    pageThrough(store, asked, (page, after) => {
+      const selection = selectionOf({ ...asked, after })
+      const rows = store.names('votes/').map((one) => ({ ...one, value: store.counter(one.name).value }))
+        .filter((row) => selection.after === null || compareIn(selection, row, selection.after) > 0)
+        .sort((a, b) => compareIn(selection, a, b))
+      if (pairsOf(page) !== pairsOf(pageOf(rows, selection))) faults.push(after)
+      for (let i = 0; i < 50; i += 1) change()
+      if (below(2) === 0) clock.run(200)
+    })
+    t.deepEqual(faults, [])
+  }
+  t.end()
+})
+
+test('finishes a later page by value when the earlier pages are dropped during its search', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'alpha', { limits: { rankingsMax: 20 } })
+  fill(store, 'votes/', 6_000)
+  let after = store.query({ ...top, limit: 1 }).value.next
+  for (let i = 0; i < 7; i += 1) after = store.query({ ...top, limit: 1, after }).value.next
+  const handle = store.query({ ...top, limit: 1, after })
+  handle.subscribe(() => {})
+  for (let i = 0; i < 20; i += 1) void store.query({ ...top, prefix: `other/${i}` }).valueSoFar
+  t.equal(pairsOf(handle.value), 'votes/5991=5992')
   t.end()
 })
