@@ -33,8 +33,10 @@ export type Edit = { readonly owner: Identity; readonly friend: Identity; readon
 const readSteps = 4
 
 export class FollowLists {
-  /** The lists that a walk has read. An edit replaces the array, because a paused walk may hold it. */
-  readonly #read = new Map<Identity, readonly Identity[]>()
+  /** The lists that a walk has read. */
+  readonly #read = new Map<Identity, Identity[]>()
+  /** The arrays that a paused walk may hold. An edit changes a copy of them. */
+  readonly #lent = new WeakSet<Identity[]>()
 
   constructor(private readonly replica: Replica, readonly own: Identity) {}
 
@@ -62,11 +64,15 @@ export class FollowLists {
   /** Returns a list. It is sorted, and begins after the own identity, so that nobody comes first for everybody. */
   *of(owner: Identity): Work<readonly Identity[]> {
     const known = this.#read.get(owner)
-    if (known !== undefined) return known
+    if (known !== undefined) {
+      this.#lent.add(known)
+      return known
+    }
     const blocks = new Set(this.#identitiesIn(blocksName(owner)))
     const all = this.#identitiesIn(friendsName(owner)).filter((identity) => !blocks.has(identity)).sort()
     const list = [...all.filter((identity) => identity > this.own), ...all.filter((identity) => identity < this.own)]
     this.#read.set(owner, list)
+    this.#lent.add(list)
     yield readSteps * (1 + all.length + blocks.size)
     return list
   }
@@ -97,7 +103,10 @@ export class FollowLists {
     if (list === undefined) return null
     const at = this.#placeOf(friend, list)
     if ((list[at] === friend) === isAdded) return null
-    this.#read.set(owner, list.slice(0, at).concat(isAdded ? [interned(friend)] : [], list.slice(isAdded ? at : at + 1)))
+    const edited = this.#lent.has(list) ? list.slice() : list
+    if (isAdded) edited.splice(at, 0, interned(friend))
+    else edited.splice(at, 1)
+    this.#read.set(owner, edited)
     return { owner, friend, isAdded }
   }
 

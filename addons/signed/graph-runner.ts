@@ -5,7 +5,7 @@
  * walk follows. That is safe, because a walk drops nothing (graph-signing.ts).
  */
 import { closedError, GossipError, misuse } from '../../lib/base/errors.js'
-import { atOnce, type Slicer, type Work } from '../../lib/base/slices.js'
+import { atOnce, sliceSteps, type Slicer, type Work } from '../../lib/base/slices.js'
 import { slicerIn } from '../../lib/base/turns.js'
 import type { Core } from '../../lib/host/core/core.js'
 import type { PeerEvents } from '../../lib/host/core/events.js'
@@ -52,6 +52,8 @@ export class GraphRunner {
   /** Stands for the review that runs or waits; null if there is none. A later one takes its place. */
   #review: object | null = null
   #pauseMs = pauseMsMin
+  /** The own writes since the last pause between two of them: when the latest ended, and what their reviews cost. */
+  #burst = { at: -Infinity, steps: 0 }
   /** Has the handles for writes; null until the first. */
   #store: BasicStore | null = null
   #isFrozen = false
@@ -166,10 +168,17 @@ export class GraphRunner {
     return this.#store.set(nameOf(identity), { expire: 'never' })
   }
 
-  /** The first slice runs before the call returns, and that is the whole walk of most graphs. */
+  /**
+   * The first slice runs before the call returns, and that is the whole walk of most graphs. Once a burst
+   * of writes has cost a slice, its further writes wait for the review that `#noteChange` has planned.
+   */
   #finishWrite(hasChanged: boolean): boolean {
-    if (hasChanged) this.#startReview()
-    return hasChanged
+    if (!hasChanged) return false
+    const { time } = this.core
+    const steps = time.now() < this.#burst.at + this.#pauseMs ? this.#burst.steps : 0
+    if (steps < sliceSteps) this.#startReview()
+    this.#burst = { at: time.now(), steps: steps + applySteps * this.#found.reach.distances.size }
+    return true
   }
 
   /** Call after a name has changed at a part. `clearPart` means that any element may have changed. */

@@ -1,7 +1,7 @@
 /**
  * Tests who is in reach: against a plain walk, when a limit cuts lists, and what an edit costs.
  */
-import test from 'tape'
+import test, { type Test } from 'tape'
 import { GraphSigning } from '../../../../addons/signed/graph-signing.js'
 import type { FollowGraphOptions } from '../../../../addons/entries/signed.js'
 import { replacerOf } from '../../../sim/plant.js'
@@ -95,23 +95,45 @@ test('warns again when the list that it has named fits, and another is cut', (t)
   t.end()
 })
 
+/** Counts the walks until the test ends. */
+function countWalks(t: Test): { count: number } {
+  const walks = { count: 0 }
+  const undo = replacerOf({ walk: method(GraphSigning, (it) => it.walk) })('walk', (real) =>
+    function(this: GraphSigning) {
+      walks.count += 1
+      return real.call(this)
+    })()
+  t.teardown(undo)
+  return walks
+}
+
+test('walks once for many calls of follow, and then follows them all', (t) => {
+  const world = new World()
+  const [anns, bobs] = [world.device(ann), world.device(bob, { follow: [ann] })]
+  const walks = countWalks(t)
+  for (const [i, { id }] of crowd(1_000).entries()) {
+    anns.graph.follow(id)
+    if (i % 10 === 9) world.clock.run(1)
+  }
+  anns.graph.follow(bob.id)
+  bobs.post()
+  world.meet(anns, bobs)
+  t.deepEqual([anns.shown(bob), anns.graph.value.size], [1, 1_002])
+  t.ok(walks.count < 100, `${walks.count} walks`)
+  t.end()
+})
+
 test('walks only for an edit that changes the reach', (t) => {
   const { follows, hopsTo } = pubOf({ hops: 3 })
   follows(ann, [bob])
   follows(bob, [eve])
-  let walks = 0
-  const undo = replacerOf({ walk: method(GraphSigning, (it) => it.walk) })('walk', (real) =>
-    function(this: GraphSigning) {
-      walks += 1
-      return real.call(this)
-    })()
-  t.teardown(undo)
+  const walks = countWalks(t)
   follows(max, [ann, bob, person('pub')])
   follows(bob, [max])
   follows(eve, [zed])
   follows(ann, [bob], false)
-  t.deepEqual([walks, hopsTo(bob, eve, zed)], [0, [2, 3, undefined]])
+  t.deepEqual([walks.count, hopsTo(bob, eve, zed)], [0, [2, 3, undefined]])
   follows(max, [eve])
-  t.deepEqual([walks, hopsTo(bob, eve, zed)], [1, [2, 2, 3]])
+  t.deepEqual([walks.count, hopsTo(bob, eve, zed)], [1, [2, 2, 3]])
   t.end()
 })
