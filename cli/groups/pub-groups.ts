@@ -11,11 +11,9 @@ import type { Core } from '../../lib/host/core/core.js'
 import { createCore } from '../../lib/host/core/create.js'
 import { journalOf } from '../../lib/host/core/inspect.js'
 import type { CoreOptions } from '../../lib/host/core/options.js'
-import { createStore } from '../../lib/host/store/store.js'
-import { processNetwork } from '../../addons/rooms/nodejs-network.js'
+import { processPlatform } from '../../addons/rooms/nodejs-platform.js'
 import type { Rooms } from '../../addons/rooms/rooms.js'
 import { startRooms } from '../../addons/rooms/start.js'
-import { journalsInFolder } from '../../addons/rooms/storage/folder.js'
 import type { HostFlags } from '../host/run.js'
 import type { Settings } from './flags.js'
 import type { PubLog } from './log.js'
@@ -67,9 +65,7 @@ export class PubGroups {
   ): Promise<PubGroups> {
     const { bytesMax, ...storeLimits } = settings.store
     const platform = {
-      network: processNetwork,
-      journalsIn: journalsInFolder,
-      createStore,
+      ...processPlatform(),
       createCore(given: CoreOptions): Core {
         const room = given.net ?? ''
         const storedHost = storage instanceof PubFolder ? hostOfRoom(storage.place, room) : undefined

@@ -8,9 +8,10 @@ import { WebSocket } from 'ws'
 import { tls } from '../../../addons/transports/tls.js'
 import { ws as webSocket } from '../../../addons/transports/ws.js'
 import type { RoomsAnswer } from '../../../cli/groups/response-types.js'
-import { hosted, run, says } from '../../support/built.js'
+import { env, hosted, run, says } from '../../support/built.js'
 import { Authority, skip } from '../../support/certificates.js'
 import { ask, asOperator, read, until } from '../../support/requests.js'
+import { slow } from '../../support/slow.js'
 import { filesOf, memberOf, newGroup, pubOf } from './pubs.js'
 
 function textsIn(folder: string): string[] {
@@ -199,4 +200,21 @@ test('refuses flags that have no use, and never repeats a secret in a flag or va
     const { code, out, err } = await run(['host', ...flags], { more })
     t.deepEqual([code, out, why.test(err), err.includes(secret.slice(8, 20))], [2, '', true, false], err)
   }
+})
+
+test('puts idle rooms away before they fill its heap, and so takes the writes of all groups', slow, async (t) => {
+  const groups = await Promise.all(Array.from({ length: 8 }, newGroup))
+  env.NODE_OPTIONS = '--max-old-space-size=32'
+  const { pub, tcp } = await pubOf(t, filesOf(groups.map(({ group }) => group.ticket).join('\n')))
+  delete env.NODE_OPTIONS
+  for (const { group } of groups) {
+    const { rooms, store } = await memberOf(t, 'ann', group, tcp)
+    let isSaved = false
+    for (let i = 0; i < 200; i += 1) store.register(`n/${i}`).write('x'.repeat(10_000))
+    store.settled({ peers: 1 }).then(() => isSaved = true, () => {})
+    await until(() => isSaved || pub.out.includes('is full'))
+    await rooms.close()
+    if (!isSaved) break
+  }
+  t.doesNotMatch(pub.out, /is full/)
 })
