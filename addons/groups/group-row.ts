@@ -114,9 +114,9 @@ export function noteLack(group: Row, isLacking: boolean): void {
   else delete group.isLacking
 }
 
-/** Returns the recorded move. A second call joins the first, and can only add `discard`. */
+/** Returns the recorded move. A second call of the same kind joins the first, and can only add `discard`. */
 export function beginMove(group: Row, move: Omit<Move, 'discard'>, discard: boolean): Move {
-  group.move ??= move
+  if (group.move?.how !== move.how) group.move = move
   if (discard) group.move = { ...group.move, discard }
   return group.move
 }

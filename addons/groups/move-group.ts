@@ -7,12 +7,12 @@ import { ignore } from '../../lib/base/pull.js'
 import { createSecret } from '../private/secret.js'
 import type { ActiveTab } from './active-tab.js'
 import { checkSpace, groupIn } from './catalog.js'
-import { abandonMove, beginMove, hasBeenOwner, type GroupRow } from './group-row.js'
+import { beginMove, hasBeenOwner, type GroupRow } from './group-row.js'
 import { invitationOf } from './invitation.js'
 import { goneError } from './published-list.js'
 import { timeoutMsDefault, type RemovalOptions } from './options.js'
 import { checkCopyable } from './pub/copy-live-values.js'
-import { listedError } from './pub/group-moves.js'
+import { listedError, type GroupMoves } from './pub/group-moves.js'
 import type { Answer } from './pub/pub-link.js'
 import type { Tab } from './tab.js'
 import type { HeldJournal } from './tabs/held-journal.js'
@@ -65,9 +65,7 @@ async function record(tab: Tab, id: string, how: Replacement, { timeoutMs, disca
   const { own, own: { journal }, pub, moves } = withRoom(tab.active) ||
     await tab.demand(withRoom, { timeoutMs, outcome: 'nothing was changed' })
   const old = groupIn(catalog.value, id)
-  // The pub was never asked for such a move, and its error advises a renewal.
-  const hopeless = how === 'renew' && moves.failureOf(old)?.cause === 'listed' ? old.move : null
-  if (hopeless === null) checkMovable(old, how)
+  checkMovable(old, how, moves)
   checkAnswer(pub.connection?.answers.get(old.room), old, how)
   const resume = journal.port.pause(old.room)
   try {
@@ -76,8 +74,7 @@ async function record(tab: Tab, id: string, how: Replacement, { timeoutMs, disca
     return await own.update((draft) => {
       if (how === 'renew') checkSpace(draft)
       const group = groupIn(draft, id)
-      if (hopeless !== null && group.move?.room === hopeless.room) abandonMove(group)
-      checkMovable(group, how)
+      checkMovable(group, how, moves)
       return beginMove(group, { how, room, secret, slot: journal.slot }, discard === true).room
     })
   } finally {
@@ -102,8 +99,9 @@ function checkAnswer(answer: Answer | undefined, group: GroupRow, how: Replaceme
   if (answer.isListed && how === 'move') throw listedError()
 }
 
-function checkMovable(group: GroupRow, how: Replacement): void {
+/** A move may replace a renewal that the pub refuses, and the other way round. */
+function checkMovable(group: GroupRow, how: Replacement, moves: GroupMoves): void {
   if (group.gone !== null) throw goneError(group.gone)
-  if (group.move === null || group.move.how === how) return
+  if (group.move === null || group.move.how === how || moves.isRefused(group)) return
   throw new GossipError('ERR_LOCKED', 'the group is being moved or renewed; nothing was changed. Try again when it is saved.')
 }

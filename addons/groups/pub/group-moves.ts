@@ -55,6 +55,8 @@ export class GroupMoves {
   readonly #callers = new Set<{ room: string; onRefusal: OnRefusal }>()
   /** The groups whose move runs. A renewal's copy can outlast its stream. */
   readonly #running = new Set<string>()
+  /** The failures that prove that the pub has not taken a move. */
+  readonly #refusals = new WeakSet<Error>()
 
   constructor(private readonly context: GroupsContext, private readonly parts: Parts) {}
 
@@ -67,6 +69,12 @@ export class GroupMoves {
 
   failureOf({ move }: GroupRow): Error | null {
     return move === null ? null : this.parts.pub.connection?.jobs.failureOf(jobOf(move)) ?? null
+  }
+
+  /** Whether the pub has refused the last attempt at a group's move, and no other is under way. */
+  isRefused(group: GroupRow): boolean {
+    const failure = this.failureOf(group)
+    return failure !== null && this.#refusals.has(failure) && !this.#running.has(group.id)
   }
 
   /** @param isUploaded says whether the pub has all that the device has of a room */
@@ -89,6 +97,9 @@ export class GroupMoves {
   async #advance(connection: PubConnection, group: GroupRow, move: Move): Promise<void> {
     const { own: { journal }, siblings } = this.parts
     const next = await invitationOf(move.secret)
+    // A call that replaces this move may be on its way into the catalog.
+    await this.context.catalog.idle()
+    if (!this.#isRecorded(move)) return
     const old = await this.#replace(connection, group, move, next.ticket)
     this.context.trace(`${move.how}: the pub answers`, group.room, old instanceof Error ? refusalOf(old) : old)
     if (old instanceof Error) return this.#refuse(connection, group, move, old)
@@ -177,7 +188,10 @@ export class GroupMoves {
     const callers = [...this.#callers].filter((caller) => caller.room === move.room)
     const waiting = isOwn && !isClosed ? waitingError(refusal) : null
     for (const caller of callers) caller.onRefusal(waiting ?? refusal, waiting !== null)
-    if (waiting !== null) throw waiting
+    if (waiting !== null) {
+      this.#refusals.add(waiting)
+      throw waiting
+    }
     if (callers.length === 0) this.context.report(abandonedError(refusal), id)
     answers.delete(room)
     await this.#finish(move, (row, { journals }) => {
@@ -228,7 +242,7 @@ function lostError(problem: string): GossipError {
 export function listedError(): GossipError {
   const problem = 'the pub knows the group only by a listed ticket, and not by its id'
   const remedy = 'To remove a member, renew or copy the group.'
-  return new GossipError('ERR_RIGHT', `${problem}; nothing was changed. ${remedy}`, { cause: 'listed' })
+  return new GossipError('ERR_RIGHT', `${problem}; nothing was changed. ${remedy}`)
 }
 
 function waitingError(refusal: Error): Error {

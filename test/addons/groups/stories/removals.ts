@@ -160,6 +160,38 @@ export const removalStories = {
     assert.deepEqual(await ann.savedItems(ann.groups.list.value.at(-1)?.id ?? ''), ['code', 'milk'])
   },
 
+  ...removal('replaces a call of the other kind that the pub refuses', async (world, { ann, id, call }) => {
+    await world.pub.withdrawToken('ann')
+    await assert.rejects(ann.groups[call === 'move' ? 'renew' : 'move'](id), { cause: 'token' })
+    await ann.add(id, 'code')
+    await assert.rejects(ann.groups[call](id), { cause: 'token' })
+    return ann.profile.tab({ token: await world.pub.issueToken('ann') })
+  }),
+
+  async 'removes a member by a move when the pub refuses a renewal for its quota'(world) {
+    const { ann, id, link } = await world.family()
+    const eve = await world.member('eve', link)
+    await world.pub.setQuota('ann', { dailyMax: 1 })
+    await assert.rejects(ann.groups.renew(id), { cause: 'daily' })
+    await ann.add(id, 'code')
+    const bob = await world.member('bob', await ann.groups.move(id))
+    assert.deepEqual([eve.row(id).state, await eve.items(id), await bob.items(id)], ['gone', ['milk'], ['code', 'milk']])
+  },
+
+  async 'does not repeat a refused renewal while the move that replaces it is being stored'(world) {
+    const { ann, id } = await world.family()
+    await world.pub.setQuota('ann', { dailyMax: 1 })
+    await assert.rejects(ann.groups.renew(id), { cause: 'daily' })
+    await world.pub.setQuota('ann', { dailyMax: 2 })
+    const write = ann.write.bind(ann)
+    ann.write = (version, text) => {
+      ann.write = write
+      return world.sleep(15_000).then(() => write(version, text))
+    }
+    const bob = await world.member('bob', await ann.groups.move(id))
+    assert.deepEqual(await bob.items(id), ['milk'])
+  },
+
   async 'keeps later writes from the first link when a group moves before its admission'(world) {
     const profile = await world.person('ann')
     profile.setOnline(false)
