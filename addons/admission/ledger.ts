@@ -32,7 +32,7 @@ export type RoomEntry = Readonly<{
   data: 'kept' | 'released' | 'deleted'
   /** Set if a replay, a merge or the operator has retired the room. No owner has fetched it, or has chosen to delete it. */
   isUnfetched?: true
-  /** Set by a restore, until the owner or the operator confirms that no later move is missing. No member gets the room. */
+  /** Set by a restore. The pub serves the room to nobody until its owner or the operator confirms that it has not moved. */
   isHeld?: true
 }>
 

@@ -45,7 +45,7 @@ export const roomStates = ['current', 'unknown', 'moved', 'renewed', 'ended', 'u
  * | `listed` | the room is `foreign` only because the operator has listed its ticket, which names no id |
  * | `unfetched` | the operator or a loss has retired the room, so a member may have the last copy of a write |
  * | `other` | the member has a valid token or login, and the room has another owner |
- * | `held` | the room is `current`, but waits for its owner since a restore. The answer's word is `unknown` |
+ * | `held` | the room is `current`, but the pub was restored, and waits for the owner. The answer's word is `unknown` |
  */
 export type Note = 'token' | 'listed' | 'unfetched' | 'other' | 'held'
 

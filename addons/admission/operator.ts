@@ -26,7 +26,7 @@ export type Owner = {
   rooms: string[]
   /** The old rooms of moves and renewals that are not finished. */
   replacedRooms: string[]
-  /** Those of `rooms` that the pub does not serve since a restore, until this owner connects. */
+  /** Those of `rooms` that a restored pub will serve only once this owner has connected. */
   heldRooms: string[]
   /** The rooms that were admitted in the last 24 hours. */
   admissions: number
@@ -89,8 +89,8 @@ export class Operator {
   }
 
   /**
-   * Serves the group with this current room, or `'all'` groups, although their owners have not connected
-   * since a restore. Members who were removed after the backup then get in. Resolves with the rooms that were held.
+   * Makes a restored pub serve the group with this room, or `'all'` groups, without waiting for the owner.
+   * Members who were removed after the backup then get in. Resolves with the rooms that were waiting.
    */
   async release(room: string): Promise<string[]> {
     if (room !== 'all') checkRoom(room)

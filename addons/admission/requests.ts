@@ -61,7 +61,7 @@ export class PubRequests {
     return notes.includes('held') ? { ...standing, state: 'current', isHeld: true } : standing
   }
 
-  /** Begins a group, whose id is the ticket's room. An admitted room keeps its owner, who thereby ends its hold. */
+  /** Begins a group, whose id is the ticket's room. If the room exists, it keeps its owner, whose call ends its hold. */
   async admit(ticket: string): Promise<void> {
     await this.#change(['admit', ticketIn(ticket)])
   }
@@ -110,7 +110,7 @@ export class PubRequests {
     })
   }
 
-  /** Even `unsupported` must show that the peer lives, because a strict logout rests on it. */
+  /** Even `unsupported` must show that the peer lives, because `leave` and `erase` rely on that. */
   #ping(): Promise<readonly unknown[]> {
     return new Promise((resolve, reject) => {
       if (this.#pinged.push({ resolve, reject }) === 1) this.stream.ping()

@@ -152,7 +152,7 @@ export class AdmissionRules {
     return rooms.length === 0 ? null : { rooms }
   }
 
-  /** An owner's device asks only for the newest room that it knows, so that ends the room's hold. */
+  /** Ends a room's hold at its owner's request. An owner who knew of a later move would ask for the new room instead. */
   #confirm(asker: string | null, room: string): Change | null {
     return this.isHeld(room) ? this.endHolds([this.#owned(asker, room)]) : null
   }

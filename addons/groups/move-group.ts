@@ -60,7 +60,7 @@ async function record(tab: Tab, id: string, how: Replacement, { timeoutMs, disca
   const { catalog } = tab.context
   const withRoom = (active: ActiveTab | null): ActiveTab | false =>
     active?.own.journal.isReady(groupIn(catalog.value, id).room) === true && active
-  // No store of the group is open during these two waits.
+  // These two waits may come before the pause: if one is needed, no store of the group is open.
   if (catalog.find(id) === undefined) await catalog.refresh()
   const { own, own: { journal }, pub, moves } = withRoom(tab.active) ||
     await tab.demand(withRoom, { timeoutMs, outcome: 'nothing was changed' })
@@ -82,7 +82,7 @@ async function record(tab: Tab, id: string, how: Replacement, { timeoutMs, disca
   }
 }
 
-/** Runs `checkCopyable`. It cannot wait for the close of a paused room's store. The rooms report a failing disk. */
+/** Runs `checkCopyable` on a paused room. It does not await `close`, which would hang until the pause ends. */
 async function checkPaused(journal: HeldJournal, room: string): Promise<void> {
   const store = await journal.open(room)
   try {

@@ -29,9 +29,9 @@ export async function openStore(tab: Tab, removal: GroupRemoval, id: string): Pr
     const isCurrent = (): boolean => journal.isReady(room) && catalog.find(id)?.room === room
     const opening = journal.open(room, guardOf(tab, removal, id))
     const store = await opening.catch((error: unknown) => (isCurrent() ? Promise.reject(error) : null))
-    // A move has paused the room only if it was loaded at the call.
+    // `move` can pause only a room that is loaded. Any other must get no write until the catalog has the move.
     if (tab.isRecording(id)) await tab.context.until(() => !tab.isRecording(id))
-    // A loaded room may show a write that its receipt has missed in a crash.
+    // After a crash, only the loaded room shows whether it has unsent writes.
     tab.context.reviewSoon()
     if (store !== null && isCurrent()) return store
   }

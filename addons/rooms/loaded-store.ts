@@ -168,8 +168,7 @@ export class LoadedStore {
   /** The digest if it needs no work, as at a pub. It is '' elsewhere, and while the journal lacks a change. */
   get presentDigest(): string {
     const { encryption, replica, replica: { log, writer } } = this.core
-    const isKnown = this.options.roomDigest === 'vector' && encryption === undefined &&
-      !this.hasUnconfirmedWrites
+    const isKnown = this.options.roomDigest === 'vector' && encryption === undefined && !this.hasUnconfirmedWrites
     return isKnown && writer?.keeps(log) ? replica.digest ?? '' : ''
   }
 

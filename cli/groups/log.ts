@@ -69,7 +69,8 @@ export class PubLog extends BaseLog {
 
   noteHolds(held: number): void {
     if (held === 0) return
-    const why = `since a restore, ${figure(held)} of its rooms ${held === 1 ? 'waits' : 'wait'} for the owner to connect. ` +
+    const why =
+      `the pub was restored, so ${figure(held)} of its rooms ${held === 1 ? 'waits' : 'wait'} for the owner to connect. ` +
       '`pull-gossip token list --json` names them, and `pull-gossip group release` serves them without the owner'
     this.say('warning', { why }, why)
   }
@@ -112,7 +113,7 @@ export class PubLog extends BaseLog {
       'full',
       { ...this.#fieldsOf(room), bytesMax },
       `the room ${this.#named(room)} is full, and refuses writes: raise --limit bytesMax=${bytesMax} (${bytes(bytesMax)}), ` +
-        "or its owner's quota, or let the owner renew the group"
+        "its owner's quota or the heap, or let the owner renew the group"
     )
   }
 
@@ -261,6 +262,6 @@ function proxyAdviceOn(address: string | null): string {
 function newsOf({ owner, state, next, data, isHeld }: RoomEntry): string {
   if (state === 'ended' && data === 'released') return `of ${owner} will be deleted, because its group has ended`
   if (data !== 'kept') return `of ${owner} ${data === 'deleted' ? 'is deleted' : 'will be deleted'}`
-  if (state === 'current' && isHeld) return `waits for its owner ${owner}, since a restore`
+  if (state === 'current' && isHeld) return `waits for its owner ${owner}, because the pub was restored`
   return state === 'current' ? `belongs to ${owner}` : `of ${owner} was ${state}, and ${next} replaces it`
 }

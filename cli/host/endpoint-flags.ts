@@ -84,7 +84,7 @@ export function endpointsOf(flags: EndpointFlags): Endpoints {
   }
 }
 
-/** @throws Failure if `--http-write` without a token would let other machines write, or nobody. */
+/** @throws Failure if `--http-write` without a token would let other machines write, or would have no effect. */
 function checkTokenlessWrites(address: string, flags: EndpointFlags): void {
   if (!isLoopback(address))
     throw new Failure(

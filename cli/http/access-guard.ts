@@ -8,7 +8,7 @@ import { isIP } from 'node:net'
 import { isProxied } from '../../addons/transports/x-forwarded-for.js'
 import { Refusal } from './answer.js'
 
-/** `local` is for a host that has no guard at all. It only notices the mistake of publishing such a host by a proxy. */
+/** `local` is for a host without any guard, which listens on the loopback. It refuses requests that show signs of a proxy. */
 export type Readers = 'everybody' | 'local' | 'nobody'
 
 export type GuardOptions = {

@@ -103,7 +103,7 @@ export class Value<T> extends Shown {
     return this.valueSoFar
   }
 
-  /** @internal Before the first `ready`, a subscriber reads what it has so far, as it does at a store that is not in sync yet. */
+  /** @internal Whether `value` may be read. Until the client's first `ready`, a subscription is enough, even without an answer. */
   protected get isReadable(): boolean {
     const { topic, refusal, context: { isClosed, isReliedOn } } = this
     const isSubscribed = this.listeners.size > 0

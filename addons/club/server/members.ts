@@ -40,12 +40,13 @@ export function newFirstInvitation(): string {
 }
 
 export class Members {
-  /** Whether the pub admits nobody since a restore. The backup may lack a removal, and have an invitation that was replaced. */
-  isHeld: boolean
+  /** True from a restore until `reopen`. Nobody can join meanwhile, because the backup may have missed a removal. */
+  #isClosedToNewcomers: boolean
 
   constructor(private readonly settings: Settings) {
-    this.isHeld = readValue(settings.folder, 'restored') !== undefined
-    if (this.isHeld) warn('Since its restore, the club admits nobody new. Repeat each later removal, then run "new-invitation".')
+    this.#isClosedToNewcomers = readValue(settings.folder, 'restored') !== undefined
+    const remedy = 'Repeat each "remove" that you ran after the backup, and then run "new-invitation".'
+    if (this.#isClosedToNewcomers) warn(`The club was restored from a backup, so nobody can join it yet. ${remedy}`)
   }
 
   /** The secret in the invitation link. Its version is public, but only the pub can derive it from that. */
@@ -55,7 +56,7 @@ export class Members {
   }
 
   isInvitation(given: unknown): boolean {
-    return !this.isHeld && typeof given === 'string' && areSame(given, this.invitation)
+    return !this.#isClosedToNewcomers && typeof given === 'string' && areSame(given, this.invitation)
   }
 
   /** Whether an identity is a member, or the pub itself, as which the operator logs in. */
@@ -76,9 +77,8 @@ export class Members {
   check(identity: Identity): void {
     if (this.isRemoved(identity)) throw new Refusal(statuses.gone, 'You were removed from this club.', 'removed')
     if (this.has(identity)) return
-    if (this.isHeld) {
-      throw new Refusal(409, 'This club was restored from a backup, and lets nobody new in until its operator acts.', 'restored')
-    }
+    if (this.#isClosedToNewcomers)
+      throw new Refusal(409, 'This club was restored from a backup. You can enter once its operator has reopened it.', 'restored')
     const message = 'This club needs a valid invitation. Ask a member for the link, and open it here.'
     throw new Refusal(statuses.notMember, message, 'uninvited')
   }
@@ -104,12 +104,12 @@ export class Members {
   }
 
   /**
-   * Makes an identity a member, unless it was removed or the pub is held. The caller has checked its invitation or its
-   * pass. A pass is not `isNew`: its date returns with the rows that a restored pub has lost.
+   * Makes an identity a member, unless it was removed or nobody can join. The caller has checked its
+   * invitation or its pass. A pass is not `isNew`: its date returns with the rows that a restored pub has lost.
    */
   async admit(identity: Identity, { isNew }: { isNew: boolean }): Promise<void> {
     const { store, graph, membersMax } = this.settings
-    if (this.isHeld || this.has(identity) || this.isRemoved(identity)) return
+    if (this.#isClosedToNewcomers || this.has(identity) || this.isRemoved(identity)) return
     if (!this.canAdmit(identity)) {
       const message = `This club is full. Ask the operator to raise "membersMax" (--members-max) above ${membersMax}.`
       throw new Refusal(507, message, 'club-full')
@@ -154,10 +154,10 @@ export class Members {
     await this.settings.store.settled({ disk: true })
   }
 
-  /** Call it once the operator has replaced the invitation. */
-  endHold(): void {
+  /** Lets people join again after a restore. */
+  reopen(): void {
     removeValue(this.settings.folder, 'restored')
-    this.isHeld = false
+    this.#isClosedToNewcomers = false
   }
 
   /** Calls a listener when somebody may have stopped being a member, before the store sends anything more. */

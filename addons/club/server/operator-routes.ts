@@ -73,7 +73,7 @@ export function operatorRoutes({ operator, store, members, files, disk, rows, in
     }),
     'POST /club/operator/new-invitation': forOperator(async () => {
       await evenOnFullDisk('new-invitation', () => members.replaceInvitation())
-      members.endHold()
+      members.reopen()
       return { invitationLink: invitationLink() }
     })
   }

@@ -16,7 +16,7 @@ const usage = `Usage: node club/operator.js COMMAND [--data FOLDER]
   members --long   also shows when each has joined, and which accounts are deleted
   remove WHO       removes a member with their posts and photos, and replaces the invitation
   invitation       prints the invitation link
-  new-invitation   replaces the invitation link, and admits people again after a restore`
+  new-invitation   replaces the invitation link, and lets people join again after a restore`
 
 type Invitation = { invitationLink: string }
 type Removal = Invitation & { removed: Named; isUnknown?: boolean }

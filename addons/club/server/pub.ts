@@ -34,8 +34,8 @@ export type ClubPubOptions = {
   /** The folder for the pub's keys, posts and photos. Default: `data`. */
   folder?: string | undefined
   /**
-   * Pass it at the first start after a restore from a backup. The pub then admits nobody new, also
-   * after further starts, until the operator has run `new-invitation`.
+   * Pass it at the first start after a restore from a backup. Nobody can then join until the operator
+   * runs `new-invitation`, even if the pub is restarted in between.
    */
   restored?: boolean | undefined
   /** The most members. Default: 500. */
@@ -101,7 +101,7 @@ export async function startPub(options: ClubPubOptions): Promise<ClubPub> {
   const keys = keptValue(folder, 'keys', await createKeys())
   if (options.restored === true) {
     writeValue(folder, 'restored', true)
-    // This ends all earlier invitations, even for a version that does not know that file.
+    // Version 0.19.0 ignores restored.json, so the invitations in the backup must stop working in any case.
     writeValue(folder, 'invitation', newFirstInvitation())
   }
   const firstInvitation = keptValue(folder, 'invitation', newFirstInvitation())

@@ -248,7 +248,7 @@ export function listedError(): GossipError {
 function waitingError(refusal: Error): Error {
   if (!isGossipError(refusal)) return refusal
   const problem = 'the pub refuses the new link, so the old one still works, and writes stay on this device.'
-  const remedy = 'The device keeps trying. If the reason stays, copy the group.'
+  const remedy = 'The device keeps trying. If the pub goes on refusing, copy the group.'
   const reason = reasonIn(refusal).replace('; nothing was changed', '')
   return new GossipError(refusal.code, `${problem} ${remedy} The reason: ${reason}`, { cause: refusal.cause })
 }

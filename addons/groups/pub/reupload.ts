@@ -15,13 +15,13 @@ import type { OwnJournal } from '../tabs/own-journal.js'
 
 type EarlierRoom = Standing & { room: string }
 
-/** For each refusal that strands a group: the problem, and the only cure besides a copy. */
+/** For each refusal that strands a group: the problem, and the only way out other than copying the group. */
 const whyStranded = {
   owner: ['the pub has an earlier room of the group under another owner', "the pub's operator reassigns that room"],
   retired: ['the group has ended at this pub, or has gone on in another room', 'another device of the owner has a working link'],
   taken: ['the pub has an earlier room of the group under another id', 'you use another pub'],
   unknown: ['the pub has lost the group, and this device lacks its first ticket', 'an older device of the owner brings it back']
-} as const satisfies Partial<Record<Refusal, readonly [problem: string, cure: string]>>
+} as const satisfies Partial<Record<Refusal, readonly [problem: string, wayOut: string]>>
 
 /**
  * Resolves with the reason why the pub does not take the group. Null means that the pub has taken it, or
@@ -44,7 +44,7 @@ export async function bringToPub(requests: PubRequests, own: OwnJournal, group: 
   return isStranding(word) ? strandedError(word) : refusal
 }
 
-/** Tells a restored pub that the owner knows of no later room than the held one. Resolves as `bringToPub` does. */
+/** At an owner's device, asks a restored pub to serve the group's room again. Resolves as `bringToPub` does. */
 export async function endHold(
   requests: PubRequests,
   group: GroupRow,
@@ -61,9 +61,9 @@ export function refusalIn(request: Promise<unknown>): Promise<Error | null> {
 /** The error of a member that waits for the owner. */
 export function notAdmitted({ id, room }: GroupRow, standing: Standing | undefined): GossipError {
   if (standing?.isHeld) {
-    const wait = "the pub was restored from a backup, and waits for the group's owner; writes stay on this device."
-    const cure = "Ask the owner to connect or to send the new link, or ask the pub's operator to release the group."
-    return new GossipError('ERR_RIGHT', `${wait} ${cure}`, { cause: 'restored' })
+    const problem = "the pub was restored from a backup, and waits for the group's owner; writes stay on this device."
+    const remedy = "Ask the owner to connect or to send the new link, or ask the pub's operator to release the group."
+    return new GossipError('ERR_RIGHT', `${problem} ${remedy}`, { cause: 'restored' })
   }
   const byHand = id === room ? ", or give its ticket to the pub's operator" : ''
   const remedy = `Its owner must connect with a token${byHand}. If the owner has done so, the group may have been renewed or ` +
@@ -88,7 +88,7 @@ function isStranding(word: Refusal | null): word is keyof typeof whyStranded {
 }
 
 function strandedError(word: keyof typeof whyStranded): GossipError {
-  const [problem, cure] = whyStranded[word]
-  const remedy = `Unless ${cure}, copy the group into a new one, and send the members its link.`
+  const [problem, wayOut] = whyStranded[word]
+  const remedy = `Unless ${wayOut}, copy the group into a new one, and send the members its link.`
   return new GossipError('ERR_RIGHT', `${problem}; writes stay on this device. ${remedy}`, { cause: 'stranded' })
 }

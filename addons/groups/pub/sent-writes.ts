@@ -71,7 +71,7 @@ export class SentWrites {
     return this.#receipts.confirm(group, measure.written)
   }
 
-  /** Whether the pub is known to lack a part of a group. A room that is not measured yet is neither this, nor recorded. */
+  /** Whether the pub is known to lack a part of a group. False until its room is measured. */
   hasUnsent(group: GroupRow): boolean {
     const isKnown = this.#receipts.isRead && this.#measures.has(group.room)
     return group.isLacking ?? (isKnown && !this.isRecorded(group))

@@ -23,7 +23,7 @@ export class SiblingLink {
   #openRead: SourceCallback<unknown> | null = null
 
   constructor(private readonly context: GroupsContext, private readonly journal: HeldJournal, name: string) {
-    // A tab tells of a move before it sends later writes. So those wait until this tab has read of the move.
+    // Frames wait for pending reads of the catalog, so that this tab knows of a move before it gets later writes.
     this.#channel = context.device.channel(name, (text) => {
       void context.catalog.idle().then(() => (text === bye ? this.end() : this.#receive(parseJson(text))))
     })

@@ -185,7 +185,7 @@ export class Channel implements Visit, FrameSource {
     this.carrier.onStep(this)
   }
 
-  /** A room is not idle while changes pass, as over a slow link, even if they are no news. Refused ones would keep it loaded. */
+  /** Any change in transit keeps the room loaded, as on a slow link. Refused ones do not, because audits repeat them forever. */
   #note(frame: object): void {
     if (isProgress(frame) && this.session?.isLeftWithRefusals !== true) this.#room?.use()
     this.session?.note(frame)

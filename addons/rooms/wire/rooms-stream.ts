@@ -106,7 +106,7 @@ export class RoomsStream implements Duplex<RoomsFrame, unknown> {
     }
   }
 
-  /** The wanted rooms that are not in sync with the peer yet, each with the reason. With `whole`, all are after the stream's end. */
+  /** The wanted rooms that are not in sync with the peer yet, each with the reason. After the end of a stream with `whole`, that is all of them. */
   readonly pending = (): PendingRoom[] => {
     const { id, isWhole, wanting } = this.link
     if (wanting === null) return []

@@ -56,10 +56,6 @@ export class WantList {
     return this.#wanted.has(name)
   }
 
-  names(): Iterable<string> {
-    return this.#wanted
-  }
-
   /** The wanted names that the peer has not answered. */
   unanswered(): string[] {
     if (this.#isEnded) return []
