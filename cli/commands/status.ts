@@ -116,7 +116,7 @@ const meanings: Partial<Record<Doubted['why'], string>> = {
   unproven: 'it sends no checksum of its data',
   differs: 'its data differs, and is being repaired',
   missing: 'no host is connected to it; if it is gone for good, run pull-gossip members rm',
-  unlisted: 'it does not report the hosts that it knows, so some may be missing here',
+  unlisted: 'it does not report the hosts that it knows, so some may be missing here; both must be nodes that trust each other',
   visitor: 'it is taken for a visitor, so the names under _server/ are not shared; give all servers a key'
 }
 
