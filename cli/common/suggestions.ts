@@ -6,17 +6,12 @@
 import type { Command } from 'commander'
 import { flagByMeaning } from './flag-suggestions.js'
 
-/** Returns an error of `command`, with a suggestion if there is a better one than Commander's. */
+/** Returns an error of `command`, with a hint if an unknown flag has another name, or another command takes it. */
 export function withSuggestion(given: string, command: Command): string {
   // The value of a misspelt flag may be a token, and so may an excess argument.
   const text = given.replace(/^(error: unknown option '[^'=]+)=[^]*'/, "$1'")
     .replace(/^(error: too many arguments.*? but got \d+): [^]*/, '$1.\n')
   if (text.startsWith("error: too many arguments for 'host'")) return `${text}(To name the host, write --host NAME.)\n`
-  return withFlagHint(text, command)
-}
-
-/** Adds a hint to "unknown option" if the flag has another name, or another command takes it. */
-function withFlagHint(text: string, command: Command): string {
   const [error, flag] = /^error: unknown option '([^'=]+)/.exec(text) ?? []
   if (flag === undefined) return text
   const meant = flagByMeaning(flag.slice(2), command)
