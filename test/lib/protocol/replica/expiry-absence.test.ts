@@ -70,6 +70,25 @@ test('has all counts after two hours of downtime, when another host has kept the
   t.end()
 })
 
+test('sends only the new elements after a break in which a sliding set has expired nowhere', (t) => {
+  const pair = new Pair()
+  const add = (element: string): boolean => pair.hub.set('seen').add(element, { expire: pair.clock.date() + hour })
+  for (let i = 0; i < 100; i += 1) {
+    add(`${i}`)
+    pair.clock.run(2 * minute)
+  }
+  for (const element of ['during the first break', 'during the second']) {
+    pair.cut()
+    add(element)
+    pair.clock.run(20 * minute)
+    pair.connect()
+    t.deepEqual([pair.hub, pair.edge].map((store) => store.peers()[0]?.changesOut), [1, 0])
+    pair.clock.run(2 * minute)
+  }
+  t.equal(pair.edge.set('seen').size, 102)
+  t.end()
+})
+
 test('leaves expired counts out of the next period when their writer returns', (t) => {
   const pair = new Pair()
   pair.count(pair.edge, 100)
