@@ -217,7 +217,9 @@ class History {
       store.counter(text).reset()
       return oracle.remove(host.name, this.#now, before)
     }
-    oracle.clear(host.name, this.#now, before)
+    // A client does not know what its server holds, so it always writes.
+    if (kind === 'register' && store === this.#client) oracle.overwrite(host.name, this.#now)
+    else oracle.clear(host.name, this.#now, before)
   }
 
   #add(name: Name, host: Host, store: Handles, before: Items): void {

@@ -4,7 +4,7 @@
  *
  * There is one excuse, which the guide states under "Expiry and partitions". A host may forget a write once the
  * write has been expired there for 30 minutes, or its value has since started from empty three times. The write
- * still counts if any other host that has received it remembers it.
+ * counts until every host that has received it has forgotten it, and any of them gives it back to the others.
  *
  * A removal takes away what its host shows. `clear` and `store.delete` may also take what their host has received,
  * but sees expired.
@@ -60,12 +60,17 @@ export class Oracle {
 
   /** A removal repeats the expiry that its host knows. */
   remove(host: string, now: number, items: Items): void {
-    if (items.size > 0) this.#write(host, now, null, usesOf(this.#heldBy(host)).at(-1)?.expire ?? this.expire, items)
+    if (items.size > 0) this.#write(host, now, null, this.#expireAt(host), items)
   }
 
   clear(host: string, now: number, shown: Items): void {
     for (const write of this.#heldBy(host)) write.mayBeCleared = true
     this.remove(host, now, shown)
+  }
+
+  /** Empties a register, even if its host sees no value. It wins against the earlier writes that its host lacks. */
+  overwrite(host: string, now: number): void {
+    this.#write(host, now, null, this.#expireAt(host), new Set())
   }
 
   /** Lets connected hosts receive each other's writes. */
@@ -105,6 +110,10 @@ export class Oracle {
     for (const earlier of this.#writes)
       if (this.kind === 'register' || (earlier.item !== null && removed.has(earlier.item))) earlier.removedBy.push(write)
     this.#writes.push(write)
+  }
+
+  #expireAt(host: string): number | null {
+    return usesOf(this.#heldBy(host)).at(-1)?.expire ?? this.expire
   }
 
   #heldBy(host: string): Write[] {
