@@ -14,7 +14,6 @@ import { identityIn, type Identity } from '../../lib/protocol/signed/identity.js
 import type { ChangeFeed } from './change-feed.js'
 import { callsIn, lastCallsIn } from './rows/calls.js'
 import { carriedRuns } from './rows/compaction-carry-over.js'
-import { DroppedUses } from './rows/dropped-uses.js'
 import { dropForgottenBoxes } from './rows/forgotten-boxes.js'
 import { ObsoleteLines } from './rows/obsolete-lines.js'
 import { StoredState } from './rows/stored-state.js'
@@ -46,7 +45,6 @@ export class RoomLog {
   ending: GossipError | null = null
   readonly packer: RowPacker
   private stored = new StoredState()
-  readonly #dropped: DroppedUses
   /** What must be read before the next append. */
   private due: 'nothing' | 'rest' | 'all' = 'all'
   /** Memory has all rows from before this time. Null if it has all that the feed knows of. */
@@ -62,8 +60,7 @@ export class RoomLog {
   #compactionBytes = 0
 
   constructor(readonly name: string, private readonly replica: Replica, private readonly context: LogContext) {
-    this.#dropped = new DroppedUses(replica)
-    this.packer = new RowPacker(replica, this.#dropped)
+    this.packer = new RowPacker(replica)
     this.#behindSince = replica.clock()
     // The log may still have the cells that memory has dropped. The next load would show them, and no peer would get them.
     replica.lifetimes.onLostUse = () => this.expect('all')
@@ -120,9 +117,8 @@ export class RoomLog {
   /** Reads what is due. */
   async read(): Promise<void> {
     if (this.isBehind) await this.#read()
-    if (!this.#dropped.hasRevived) return
-    this.expect('all')
-    await this.#read()
+    // The new rows may have brought a dropped use back.
+    if (this.due === 'all') await this.#read()
   }
 
   /** Resolves when the log has all that memory had at the call. Returns whether it has appended. */
@@ -136,7 +132,7 @@ export class RoomLog {
       this.needsRefill = false
       if (bodies.length === 0) return tries > 0
       const isInLog = await this.send(bodies, 'add')
-      if (!isInLog || this.needsRefill || this.#dropped.hasRevived) continue
+      if (!isInLog || this.needsRefill || this.due === 'all') continue
       for (const call of calls) if (this.#dueCalls.get(call[0]) === call) this.#dueCalls.delete(call[0])
       return true
     }
@@ -279,7 +275,6 @@ export class RoomLog {
 
   private forgetLog(): void {
     this.stored = new StoredState()
-    this.#dropped.hasRevived = false
     this.needsRefill = this.#hasRead
     this.#resetSize()
   }
@@ -302,7 +297,7 @@ export class RoomLog {
       if (call === null) this.replica.signing?.journal.calls.noteReplaced(identity)
     if (this.#hasRead) this.#takeCalls(rows, isAll || !hasCursor)
     else this.#restoreCalls(rows)
-    yield* new RowReplay(this.replica, this.stored, this.#dropped).run(rows, seenCount)
+    yield* new RowReplay(this.replica, this.stored).run(rows, seenCount)
     if (this.#hasRead && !hasCursor) yield* dropForgottenBoxes(rows, this.replica, this.stored)
     return rows
   }

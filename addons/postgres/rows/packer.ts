@@ -8,7 +8,6 @@ import type { Author } from '../../../lib/protocol/log/author.js'
 import type { Change } from '../../../lib/protocol/log/change.js'
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
 import { boxKeyOf, type BoxId } from '../../../lib/protocol/sync/forget-boxes.js'
-import type { DroppedUses } from './dropped-uses.js'
 import type { StoredState } from './stored-state.js'
 import { ownerOf } from './owner.js'
 import {
@@ -31,7 +30,7 @@ export class RowPacker {
   /** The names whose expiry may have moved since the last rows, by `keyOf`. */
   readonly #turned = new Set<string>()
 
-  constructor(private readonly replica: Replica, private readonly dropped: DroppedUses) {
+  constructor(private readonly replica: Replica) {
     this.owner = ownerOf(replica)
   }
 
@@ -118,7 +117,6 @@ export class RowPacker {
     // A seal or a timeline may grow between two slices, and then begins another run.
     rows.add(field ?? `${author.id} ${name.kind} ${author.timeline?.starts.at(-1)?.[0]}`, headOf, line)
     this.#remember(stored, change)
-    this.dropped.check(name.kind, name.text)
     if (known !== null) stored.ends.set(keyOf(name.kind, name.text), known)
     this.#hasExpiries ||= (known ?? expire) !== null
     this.hasEmitted ||= kind.isEvent === true && author === replica.own

@@ -13,10 +13,11 @@ import { readTimeline, type Timeline } from '../../../lib/protocol/lives/timelin
 import type { Author } from '../../../lib/protocol/log/author.js'
 import { latest, type Expire } from '../../../lib/protocol/log/expire-time.js'
 import { overwrittenWaitMs } from '../../../lib/protocol/persistence/scrubber.js'
+import { unmarked } from '../../../lib/protocol/log/marker-names.js'
+import { oldestStartOf, outlasts } from '../../../lib/protocol/log/uses.js'
 import type { Outcome } from '../../../lib/protocol/replica/acceptance.js'
 import type { Incoming, Repairs } from '../../../lib/protocol/replica/incoming.js'
 import type { Replica } from '../../../lib/protocol/replica/replica.js'
-import type { DroppedUses } from './dropped-uses.js'
 import { LineExpiries, type Use } from './expiries.js'
 import { boxKeyOf } from '../../../lib/protocol/sync/forget-boxes.js'
 import { takeForgottenBoxes } from './forgotten-boxes.js'
@@ -39,7 +40,7 @@ const replacing: Repairs = { wins: () => true, answerForged: () => false }
 export class RowReplay {
   readonly #expiries: LineExpiries
 
-  constructor(private readonly replica: Replica, private readonly stored: StoredState, private readonly dropped: DroppedUses) {
+  constructor(private readonly replica: Replica, private readonly stored: StoredState) {
     this.#expiries = new LineExpiries(replica.lifetimes)
   }
 
@@ -71,9 +72,15 @@ export class RowReplay {
     }
   }
 
+  /**
+   * Whether memory has dropped a line with its ended use. Reading it again would keep it in the log through every compaction.
+   * A use that starts in the future shows that a wrong clock has ended the earlier one.
+   */
   #isDropped({ kind }: Run, author: Author, line: Line): boolean {
-    const { seq, text, expire } = fieldsOf(line)
-    return this.dropped.has(kind, text, expire) && author.liveAt(seq) === undefined
+    const [{ seq, text, expire }, { clock, log }] = [fieldsOf(line), this.replica]
+    const name = author.liveAt(seq) === undefined ? log.names.find(unmarked(kind), text) : undefined
+    const start = name === undefined ? 0 : oldestStartOf(name)
+    return !outlasts({ expire }, start) && start <= clock() && this.hasEnded(kind, expire ?? start)
   }
 
   #takeLine(run: Run, author: Author, timeline: Timeline | null, line: Line): void {
@@ -154,7 +161,6 @@ export class RowReplay {
     const { replica: { log, lifetimes }, stored: { ends } } = this
     const name = log.names.find(kind, text)
     const key = keyOf(kind, text)
-    this.dropped.check(kind, text)
     if (end === null || name?.isEmpty !== false || this.hasEnded(kind, end)) return
     lifetimes.extend(name, end, null)
     if (isExtended) lifetimes.restoreSince(name, end, since)

@@ -114,6 +114,17 @@ export const expiry = {
     assert.deepEqual([await fleet.logHas('hush'), await fleet.stored()], [false, 'new'])
   },
 
+  async 'removes the old uses of a name from the table although that name keeps starting again'(fleet) {
+    const server = await fleet.server()
+    const store = await server.open('r')
+    for (let use = 0; use < 9; use += 1) {
+      await addUntil(server, use === 0 ? 'hush' : `${use}`, fleet.now() + minute)
+      await fleet.sleep(4 * minute)
+    }
+    await store.compact()
+    assert.equal(await fleet.logHas('hush'), false)
+  },
+
   async 'shows what a load shows when a user brings back a use that only the table still has'(fleet) {
     // After a gap in its polls, a server would read the whole log anyway.
     const [server, user] = [
