@@ -7,7 +7,7 @@ import { distinct } from '../../../../addons/entries/kinds.js'
 import { Chance } from '../../../../addons/sim/chance.js'
 import { Shelf } from '../../../../addons/sim/journal.js'
 import { Clock } from '../../../support/clock.js'
-import { join, storeAt } from '../../../support/stores.js'
+import { FakePeer, join, storeAt } from '../../../support/stores.js'
 import { codeOf, thrown } from '../../../support/thrown.js'
 
 const [second, minute, hour] = [1_000, 60_000, 3_600_000]
@@ -86,6 +86,26 @@ test('sends only the new elements after a break in which a sliding set has expir
     pair.clock.run(2 * minute)
   }
   t.equal(pair.edge.set('seen').size, 102)
+  t.end()
+})
+
+test("gets an old element that has come back to the hub during a break, although the host's vector covers it", (t) => {
+  const pair = new Pair()
+  const [start, expire] = [pair.clock.date() - 2 * hour, pair.clock.date() + 30 * minute]
+  const send = (seq: number, said: number): void => {
+    const change = { s: [1, 'z~1'], k: 'set', q: [seq], n: ['seen'], p: [`=${seq}`], c: [[seq, {}, start]], e: [said] }
+    const peer = new FakePeer(pair.hub.createStream({ onEnd() {} })).hello('z').say({ a: {}, u: 0 }).say(change)
+    peer.say({ a: { 1: 2 }, u: 1, y: true })
+    pair.clock.run(second)
+    peer.stop()
+  }
+  send(2, expire)
+  pair.clock.run(3 * minute)
+  pair.cut()
+  send(1, start + hour)
+  pair.clock.run(20 * minute)
+  pair.connect()
+  t.deepEqual(pair.edge.set('seen').values(), ['2', '1'])
   t.end()
 })
 
