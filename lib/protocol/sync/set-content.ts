@@ -62,17 +62,18 @@ export function removalsOf(replica: Replica, { kind, author, text, part, body }:
  * Whether a clear removes all that its author's earlier one did. That may have replaced the removals of others, which
  * a peer that is away still needs.
  *
- * A host leaves out the uses that it has dropped, which may include that of the earlier clear. And if old adds have come back,
- * it spares those that the earlier clear had left alone by its `from`.
+ * A host leaves out the uses that it has dropped, so `from` may pass those that have ended here too. And if old adds have
+ * come back, the host spares those that the earlier clear had left alone by its `from`.
  */
-function keepsRemoving({ clock, limits, log }: Replica, clear: unknown, earlier: Change | undefined): boolean {
+function keepsRemoving({ clock, lifetimes, limits, log }: Replica, clear: unknown, earlier: Change | undefined): boolean {
   if (earlier?.part !== clearPart || includes(clear, earlier)) return true
   const [{ from, spared }, { name, body }] = [reachOf(clear), earlier]
-  if (name.expiry === null || from > clock() + limits.skewMsMax) return false
+  const endedTo = (lifetimes.phase(name) === 'live' ? startOf(name) : undefined) ?? clock() + limits.skewMsMax
+  if (name.expiry === null || from > Math.max(reachOf(body).from, endedTo)) return false
   if (!outlasts(earlier, from)) return true
   const isLeftAlone = (add: Change | undefined): boolean => add?.name.row === name.row && !removesAdd(body, add)
   const others = [...spared].map(([id, seqs]) => [id, seqs.filter((seq) => !isLeftAlone(log.author(id)?.liveAt(seq)))] as const)
-  const reach = new Reach(from <= startIn(body) ? 0 : from, new Map(others))
+  const reach = new Reach(0, new Map(others))
   return includes(keep(0, removedOf(clear), seenOf(clear), 0, reach), earlier)
 }
 

@@ -195,6 +195,25 @@ test('keeps a removal for a peer that is away when a visitor exempts the removed
   t.end()
 })
 
+test('keeps a removal for a peer that is away when a visitor says that it has dropped its compaction of a sliding set', (t) => {
+  const { clock, hub, visit } = hubWith((user) => ({ sets: true, expire: true, write: () => user === 'away' }))
+  const [away, start] = [storeAt(clock, 'away'), clock.date()]
+  const [expire, later, removed] = [start + 60_000, start + 600_000, { [hub.replica.own.id]: 2 }]
+  hub.set('s').add('removed', { expire })
+  visit(away)()
+  hub.set('s').delete('removed')
+  const eve = fakePeer(hub, 'eve').say({ ...said('eve~1', 1, [1, '', [0, removed, {}, start, start]]), e: [expire] })
+  clock.run(100)
+  hub.set('s').add('stays', { expire: later })
+  // It tries that at once, and again after it has moved only the start.
+  for (const [i, from] of [expire, start, expire].entries())
+    eve.say({ ...said('eve~1', 1, [2 + i, '', [0, removed, {}, expire, from]]), e: [later], s: 1 })
+  clock.run(100)
+  visit(away)
+  t.deepEqual([values(hub), values(away)], [['stays'], ['stays']])
+  t.end()
+})
+
 test('accepts the compactions of a visitor that has dropped the set and started it again', (t) => {
   const { clock, hub, visit, refused } = hubWith((user) => ({ ...ownElements(user), expire: true }))
   const ann = storeAt(clock, 'ann')
