@@ -14,8 +14,10 @@ import { sorts, today, type Product, type Sort } from '../promises/expiry/hosts.
 import { invitations, modes } from '../promises/world/modes.js'
 import { hour, minute, second } from '../promises/world/time.js'
 import { seedsOf, toldOf } from '../sim/seeds.js'
+import { Clock } from '../support/clock.js'
 import { forEachRelease, type Project } from '../support/released.js'
 import { scratchFolder } from '../support/scratch.js'
+import { join as joinStreams, storeAt } from '../support/stores.js'
 import { load } from './stored/sample.js'
 
 const orders = ['hub ann bob', 'hub bob ann', 'ann hub bob', 'ann bob hub', 'bob hub ann', 'bob ann hub']
@@ -128,6 +130,21 @@ const unreadableWrites: { what: string; write: (store: Store) => unknown; counts
 ]
 
 forEachRelease('expiring values in an upgrade', (project, version) => {
+  test(`syncs a set without an expiry with ${version} while many of its elements come and go`, async (t) => {
+    const { createStore: createOld } = await load<Product>(project, '.')
+    const clock = new Clock()
+    const [store, old] = [storeAt(clock, 'new'), createOld({ host: 'old', time: clock, now: () => clock.date() })]
+    joinStreams(store.createStream(), old.createStream())
+    for (let i = 0; i < 300; i += 1) {
+      store.set('s').add(`${i}`)
+      if (i !== 100) store.set('s').delete(`${i}`)
+      if (i % 50 === 0) clock.run(100)
+    }
+    clock.run(500)
+    t.deepEqual([old.set('s').values(), old.doubts(), store.doubts()], [['100'], [], []])
+    t.ok(old.statistics().cells < 250, 'the tombstones before the oldest element are gone')
+  })
+
   for (const sortName of ['stores', 'rooms', 'group'] as const) {
     test(`loses nothing when a chain of the sort "${sortName}" is upgraded from ${version} in any order`, async (t) => {
       for (const order of orders) {

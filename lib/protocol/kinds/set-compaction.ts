@@ -20,8 +20,10 @@ export class SetCompaction {
    *
    * It cannot just name the removed adds. A peer that was away may hold an earlier add of the same element
    * by the same author, which this host has never seen.
+   *
+   * Unless `isWhole`, the clear ends below each author's oldest live add, and so needs no list.
    */
-  sweep(name: Name, { have, since }: Holding, own: Author): unknown {
+  sweep(name: Name, { have, since }: Holding, own: Author, isWhole = true): unknown {
     const outline = outlineOf(name)
     const isLiveAdd = liveAddTest(name, outline, 0)
     // By author, the highest seq that must go. Live adds above it need not be listed.
@@ -35,6 +37,8 @@ export class SetCompaction {
       return isLive
     })
     for (const [id, seq] of dead) raise(highest, id, seq)
+    for (const [id, seqs] of isWhole ? [] : live)
+      highest.set(id, seqs.reduce((upto, seq) => Math.min(upto, seq - 1), highest.get(id) ?? 0))
     const upto = (id: string): Seq => Math.min(have(id), highest.get(id) ?? 0)
     const clear = clearOf(name, outline, own, { have: upto, since }, [], this.kind.limits.removedBytesMax)
     return this.kind.fitted(sparing(clear, name, have, live, dead), name, own)
