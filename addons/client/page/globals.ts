@@ -30,8 +30,12 @@ export interface DbRequest<Result> {
   onupgradeneeded?: (() => void) | null
 }
 
+/** One key, or a range of keys. */
+export type DbKeys = string | { readonly lower: string; readonly upper: string }
+
 export interface DbStore {
   get(key: string): DbRequest<unknown>
+  getAll(keys: DbKeys): DbRequest<string[]>
   getAllKeys(): DbRequest<string[]>
   put(value: unknown, key: string): unknown
   delete(key: string): unknown
@@ -62,6 +66,7 @@ export interface Scope extends WakeScope {
   readonly WebSocket?: ClientSocketClass | undefined
   readonly location?: { href: string } | undefined
   readonly indexedDB?: { open(name: string): DbRequest<Db> } | undefined
+  readonly IDBKeyRange?: { bound(lower: string, upper: string): DbKeys } | undefined
   readonly navigator?: { locks?: Locks } | undefined
 }
 

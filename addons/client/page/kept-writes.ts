@@ -1,17 +1,22 @@
 /**
  * Stores a page's unanswered writes in IndexedDB, for the option `keep`.
  *
- * Each page has one record, and holds the Web Lock of that record. A record with a free lock was
- * left by a closed page. The page that gets this lock adopts the writes.
+ * Each page has one record (write-log.ts), and holds the Web Lock of that record. A record with a
+ * free lock was left by a closed page. The page that gets this lock adopts the writes, and goes on
+ * in that record, so that a reload rewrites nothing.
  *
- * A `Confirmation` is the key of a record without writes, which has no lock. The key of the last
- * user's record has the same form.
+ * A save appends what has changed. It rewrites the record instead if most of that is outdated, or if
+ * the page cannot be sure what the disk has.
+ *
+ * A `Confirmation` is a key of its own, and has no lock. Neither has the key of the last user.
  */
 import { parseJson } from '../../../lib/base/parse-json.js'
 import type { Time } from '../../../lib/base/time.js'
 import type { Confirmation, Others } from './lent-writes.js'
-import type { Pending, Write } from './pending-writes.js'
-import { uniqueName, type Db, type DbStore, type DbTransaction, type Scope } from './globals.js'
+import type { WriteOutbox } from './outbox.js'
+import type { Pending } from './pending-writes.js'
+import { uniqueName, type Db, type DbKeys, type DbRequest, type DbStore, type DbTransaction, type Scope } from './globals.js'
+import { isLog, logName, recordsOf, WriteLog, type Part, type State } from './write-log.js'
 
 const storeName = 'writes'
 const userKey = '[]'
@@ -19,19 +24,15 @@ const userKey = '[]'
 /** How long the database may take to open. No write is sent meanwhile. */
 const openMs = 5_000
 
-/** A write in a record. Pages up to 0.17.0 stored some writes as `edit`, with a placeholder in `write`. */
-type Stored = Pending & { edit?: Write | null }
-
-/** What a record holds: the number of each write, and as keys of their own the numbers that have a write. */
-type State = Map<Write | Pending['sent'], Pending['sent']>
-
-/** The result of reading a record. After an `error`, `writes` is empty. */
-type Found = { writes: Pending[]; error: Error | null }
+/** The result of reading a record. After an `error`, `log` has no writes. */
+type Found = { log: WriteLog; error: Error | null }
 
 export class KeptWrites {
   isClosed = false
-  /** The keys of the records that this page owns. It writes the first, and deletes the others. */
-  #keys: string[]
+  /** The names of the records that this page owns. It writes the first, and deletes the others. */
+  #owned: [string, ...string[]]
+  /** The first of those records; null if the next save must rewrite it. */
+  #log: WriteLog | null = null
   readonly #locked: Promise<unknown>
   #unlock = (): void => {}
   readonly #unlocked = new Promise<void>((resolve) => {
@@ -53,15 +54,17 @@ export class KeptWrites {
   readonly #scope: Scope
   readonly #time: Time
   readonly #name: string
+  readonly #outbox: WriteOutbox
 
   /** If the browser lacks or forbids IndexedDB or Web Locks, all calls reject. */
-  constructor(scope: Scope, time: Time, name: string) {
+  constructor(scope: Scope, time: Time, name: string, outbox: WriteOutbox) {
     this.#time = time
     this.#scope = scope
     this.#name = name
-    const key = uniqueName(scope)
-    this.#keys = [key]
-    this.#locked = this.#lock(key)
+    this.#outbox = outbox
+    outbox.onChange = (one, isKept) => this.#log?.note(one, isKept)
+    this.#owned = [logName(uniqueName(scope))]
+    this.#locked = this.#lock(this.#owned[0])
     // The first transaction reports the failure.
     this.#locked.catch(() => {})
   }
@@ -69,12 +72,12 @@ export class KeptWrites {
   /** Whether a record may hold this write without its present number, or a write in place of this placeholder. */
   mayContradict({ write, sent }: Pending): boolean {
     const key = write ?? sent
-    return this.#states.some((state) => state.has(key) && (!sent || state.get(key) !== sent))
+    return this.#states.some(({ numbers }) => numbers.has(key) && (!sent || numbers.get(key) !== sent))
   }
 
   /**
    * Calls `onFind` with the writes of each closed page, and with what the other pages have stored at that
-   * moment, and with the last user, unless this page is closed by then. The next `save` deletes the records of the closed pages.
+   * moment, and with the last user, unless this page is closed by then. The next `save` merges the records of the closed pages.
    *
    * Resolves with the errors of the records that it could not read. Those records are left for a
    * later call, unless the browser says that they are lost permanently.
@@ -82,14 +85,11 @@ export class KeptWrites {
   async adopt(onFind: (adopted: Pending[][], others: Others, user: string | undefined) => void): Promise<Error[]> {
     const { free, keys, records, user } = await this.#search()
     if (this.isClosed) return []
-    const adopted = free.map((key) => records.get(key)?.writes ?? [])
-    this.#keys.push(...free)
-    this.#states.push(...adopted.map(stateOf))
-    const writes = [...records].flatMap(([key, record]) => this.#isForeign(key) ? record.writes : [])
-    const confirmations = keys.filter((key) => isConfirmation(key) && key !== userKey).map((key) =>
-      parseJson(key) as Confirmation
-    )
-    onFind(adopted, { writes, confirmations }, user)
+    const adopted = free.flatMap((name) => records.get(name)?.log ?? [])
+    for (const log of adopted) this.#own(log)
+    const writes = [...records].flatMap(([name, { log }]) => this.#owned.includes(name) ? [] : log.writes)
+    const confirmations = keys.filter((key) => key.startsWith('["')).map((key) => parseJson(key) as Confirmation)
+    onFind(adopted.map((log) => log.writes), { writes, confirmations }, user)
     return [...records.values()].flatMap(({ error }) => error ?? [])
   }
 
@@ -108,28 +108,26 @@ export class KeptWrites {
     this.#discarded = confirmations.map((one) => JSON.stringify(one))
   }
 
-  /** Replaces this page's records by these writes, in one transaction. */
-  async save(writes: readonly Pending[]): Promise<void> {
-    const [text, confirmed] = [writes.length > 0 && JSON.stringify(writes), this.#confirmed.splice(0)]
-    const keys = [...this.#keys, ...this.#discarded.splice(0)]
-    if (!text && !this.#wasOpen) return
-    const state = stateOf(writes)
-    this.#states.push(state)
-    try {
-      await this.#transact((store) => {
-        for (const key of keys) store.delete(key)
-        for (const key of confirmed) store.put('[]', key)
-        if (text) store.put(text, keys[0] as string)
-      })
-      this.#states.splice(0, this.#states.indexOf(state))
-    } catch (error) {
-      this.#states = this.#states.filter((other) => other !== state)
-      throw error
+  /** Stores the outbox, and deletes the adopted records, in one transaction. */
+  save(): Promise<void> {
+    const { shared } = this.#outbox.removalGate
+    if (this.#log?.canAppend) {
+      const part = this.#log.takePart(shared)
+      if (!this.#log.isWasteful) return this.#store(part, this.#log.state)
     }
+    const log = this.#log = new WriteLog(this.#owned[0])
+    for (const one of this.#outbox.kept) log.note(one)
+    return this.#store(log.takePart(shared))
+  }
+
+  /** Deletes this page's records. */
+  erase(): Promise<void> {
+    this.#log = null
+    return this.#store(new WriteLog(this.#owned[0]).takePart({}))
   }
 
   /**
-   * Saves these writes, and leaves them to the next page.
+   * Saves the outbox, and leaves its writes to the next page.
    *
    * The locks are released as soon as the transaction has begun. A page that is being left runs no
    * more callbacks, and later transactions wait for this one.
@@ -137,16 +135,53 @@ export class KeptWrites {
    * Each further call leaves another record. The database stays open for that, because a page that
    * is being left cannot open it again.
    */
-  close(writes: readonly Pending[]): Promise<void> {
+  close(): Promise<void> {
     this.isClosed = true
-    const saved = this.save(writes)
-    this.#keys = [uniqueName(this.#scope)]
+    const saved = this.save()
+    this.#owned = [logName(uniqueName(this.#scope))]
+    this.#log = null
+    // The next page may go on in these records, so a further call must not delete them.
+    for (const state of this.#states) state.keys = []
     void (this.#db ?? this.#locked).then(this.#unlock, this.#unlock)
     return saved
   }
 
-  #isForeign(key: string): boolean {
-    return !isConfirmation(key) && !this.#keys.includes(key)
+  /** Takes over a closed page's record. If it can be continued, this page's writes move there. */
+  #own(log: WriteLog): void {
+    this.#states.push(log.state)
+    if (!log.canAppend) return void this.#owned.push(log.name)
+    this.#owned.unshift(log.name)
+    this.#log = log
+    for (const one of this.#outbox.kept) log.note(one)
+  }
+
+  /** Adds a part to `base`, and deletes all else that this page owns. */
+  async #store({ key, text, state, commit }: Part, base?: State): Promise<void> {
+    // Chromium walks over all recently deleted keys to delete a range, so each key is deleted by itself.
+    const deleted = [...this.#states.flatMap((other) => other === base ? [] : other.keys), ...this.#discarded.splice(0)]
+    const confirmed = this.#confirmed.splice(0)
+    if (text === null && !this.#wasOpen) return
+    this.#states.push(state)
+    try {
+      await this.#transact((store) => {
+        for (const one of deleted) store.delete(one)
+        for (const one of confirmed) store.put('[]', one)
+        if (text !== null) store.put(text, key)
+      })
+      this.#states.splice(0, this.#states.indexOf(state) + 1, commit())
+    } catch (error) {
+      this.#states = this.#states.filter((other) => other !== state)
+      throw error
+    }
+  }
+
+  #keysOf(record: string): DbKeys {
+    return isLog(record) ? (this.#scope.IDBKeyRange as NonNullable<Scope['IDBKeyRange']>).bound(record, `${record}~`) : record
+  }
+
+  /** Returns the names of the other pages' records among these keys. */
+  #foreignIn(keys: readonly string[]): string[] {
+    return [...recordsOf(keys).keys()].filter((name) => !this.#owned.includes(name))
   }
 
   /**
@@ -160,17 +195,18 @@ export class KeptWrites {
       const [listed, user] = await this.#transact((store) => [store.getAllKeys(), store.get(userKey)] as const)
       let keys = listed.result
       const locked: string[] = []
-      for (const key of keys) if (this.#isForeign(key) && await lock(key)) locked.push(key)
+      for (const name of this.#foreignIn(keys)) if (await lock(name)) locked.push(name)
       let records = new Map<string, Found>()
       // Writes may move to a new record between two transactions. Then all records are read again,
       // including those that have vanished, because a busy page's record soon returns.
-      while (!this.isClosed && keys.some((key) => this.#isForeign(key) && !records.has(key))) {
-        const wanted = [...new Set([...records.keys(), ...keys])].filter((key) => this.#isForeign(key))
+      while (!this.isClosed && this.#foreignIn(keys).some((name) => !records.has(name))) {
+        const wanted = this.#foreignIn([...records.keys(), ...keys])
         const [names, reads] = await this.#transact((store) =>
-          [store.getAllKeys(), wanted.map((key) => requestRecord(store, key))] as const
+          [store.getAllKeys(), wanted.map((name) => readRecord(name, store.getAll(this.#keysOf(name))))] as const
         )
-        const found = await this.#whileOpen(Promise.all(reads.map((read) => read())))
         keys = names.result
+        const stored = recordsOf(keys)
+        const found = await this.#whileOpen(Promise.all(reads.map((read) => read(stored))))
         records = new Map(wanted.map((key, i) => [key, found[i] as Found]))
       }
       const free = locked.filter((key) => !isTemporary(records.get(key)?.error))
@@ -202,7 +238,7 @@ export class KeptWrites {
       } catch (error) {
         if (isRetry) throw error
         // Safari closes connections without the event `close`.
-        if (this.#db === opened) this.#db = null
+        if (this.#db === opened) this.#db = this.#log = null
         return this.#transact(run, true)
       }
     })
@@ -232,13 +268,13 @@ export class KeptWrites {
       }
       request.onsuccess = () => {
         const db = request.result
-        // After either event, the next call opens the database again.
+        // After either event, the next call opens the database again, which may be empty by then.
         db.onversionchange = () => {
           db.close()
-          this.#db = null
+          this.#db = this.#log = null
         }
         db.onclose = () => {
-          this.#db = null
+          this.#db = this.#log = null
           for (const fail of this.#rejects) fail(new Error('the browser closed the database'))
           this.#rejects.clear()
         }
@@ -260,9 +296,8 @@ function committed<Result>(transaction: DbTransaction, run: (store: DbStore) => 
   })
 }
 
-/** Requests a record, and returns the function that reads it once the transaction is complete. */
-function requestRecord(store: DbStore, key: string): () => Promise<Found> {
-  const request = store.get(key)
+/** Returns the function that reads a requested record once the transaction is complete. */
+function readRecord(name: string, request: DbRequest<string[]>): (keys: Map<string, string[]>) => Promise<Found> {
   const ended = new Promise<void>((resolve) => {
     request.onsuccess = resolve
     request.onerror = (event) => {
@@ -271,29 +306,15 @@ function requestRecord(store: DbStore, key: string): () => Promise<Found> {
       resolve()
     }
   })
-  return async () => {
+  return async (keys) => {
     // Chromium stores a large record in a file, which it may still be reading.
     if (request.readyState === 'pending') await ended
     const error = request.error as Error | null
-    return { writes: error ? [] : parseRecord(request.result as string | undefined), error }
+    return { log: new WriteLog(name, keys.get(name), error ? [] : request.result), error }
   }
 }
 
 /** Whether a later read may succeed. `NotReadableError` says that the record's file was deleted. */
 function isTemporary(error: Error | null | undefined): boolean {
   return error != null && error.name !== 'NotReadableError'
-}
-
-function isConfirmation(key: string): boolean {
-  return key.startsWith('[')
-}
-
-function parseRecord(text = '[]'): Pending[] {
-  return (parseJson(text) as Stored[]).map(({ edit, ...one }) => ({ ...one, write: edit ?? one.write }))
-}
-
-function stateOf(writes: readonly Pending[]): State {
-  const state: State = new Map()
-  for (const { write, sent } of writes) if (write) state.set(write, sent).set(sent, undefined)
-  return state
 }

@@ -48,9 +48,10 @@ export class LentWrites {
   }
 
   /** Marks the writes that this page leaves when it enters the cache. */
-  lend(writes: readonly Pending[]): void {
+  lend(): void {
+    const writes = this.outbox.kept
     for (const one of writes) {
-      one.lender ??= this.name
+      if (one.lender === undefined) this.outbox.change(one, { lender: this.name })
       if (one.write && !one.isAside) this.#own.push(one.madeAt)
     }
     this.#index(writes)

@@ -55,7 +55,7 @@ export class OutboxStorage {
 
   /** Starts a new record. Call it first, and again after `leave`. */
   open(): void {
-    this.#records = new KeptWrites(this.scope, this.time, `pull-gossip client ${this.name}`)
+    this.#records = new KeptWrites(this.scope, this.time, `pull-gossip client ${this.name}`, this.outbox)
     void this.adopt()
   }
 
@@ -104,15 +104,15 @@ export class OutboxStorage {
   async save(isLast: boolean): Promise<void> {
     const [records, { outbox }] = [this.#records, this]
     if (this.#version === outbox.version || (this.#saving > 0 && !isLast)) return
-    const writes = outbox.kept
+    const hasWrites = outbox.hasKept
     this.#version = outbox.version
     this.#saving += 1
-    const isSaved = await records.save(writes).then(() => {
-      if (writes.length > 0) this.#hasFailed = false
+    const isSaved = await records.save().then(() => {
+      if (hasWrites) this.#hasFailed = false
       return true
     }, (cause: unknown) => {
       this.#report(cause)
-      return !records.isClosed && records.save([]).then(() => true, () => false)
+      return !records.isClosed && records.erase().then(() => true, () => false)
     })
     this.#saving -= 1
     this.events.saved()
@@ -125,9 +125,10 @@ export class OutboxStorage {
    */
   leave(mayReturn: boolean): Promise<unknown> {
     const records = this.#records
+    if (mayReturn) this.lent.lend()
+    const saved = records.close()
     const writes = this.outbox.clear()
-    if (mayReturn) this.lent.lend(writes)
-    const left = records.close(writes).catch((cause: unknown) => {
+    const left = saved.catch((cause: unknown) => {
       this.lent.takeBack()
       this.outbox.adopt(without(writes, writes.filter((one) => one.write && records.mayContradict(one))))
       this.#report(cause)

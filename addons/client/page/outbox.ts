@@ -49,6 +49,8 @@ export class WriteOutbox {
   added = 0
   /** Rises with each change that `keep` must store. */
   version = 0
+  /** Tells `keep` of each write that is new, has changed, or is gone. */
+  onChange: ((one: Pending, isKept: boolean) => void) | null = null
   /** Whether writes wait for the server's time. */
   needsTime = false
   /** The user of the last connection, with `keep` also of an earlier page; undefined for a guest. */
@@ -100,6 +102,15 @@ export class WriteOutbox {
     return [...this.#aside, ...this.#all.keys()]
   }
 
+  get hasKept(): boolean {
+    return this.#aside.length + this.#all.size > 0
+  }
+
+  /** Sets fields of a write. An assignment would not do, because `keep` must learn of the change. */
+  change(one: Pending, fields: Partial<Pending>): void {
+    this.#note(Object.assign(one, fields), true)
+  }
+
   /**
    * Adds a write. A register write gets a stamp above `above`. It replaces the last unsent writes to
    * the same register, back to one that it cannot replace, and inherits their order.
@@ -128,7 +139,10 @@ export class WriteOutbox {
     this.#lowestOrder = 0
     this.#mayHaveForeign = true
     this.recheck()
-    this.#aside = [...this.#aside, ...writes.filter(({ isAside }) => isAside)].slice(-asideMax)
+    // Until it is inserted, a write counts as gone, because this page may have it already.
+    for (const one of writes) this.#note(one, one.isAside === true)
+    this.#aside = [...this.#aside, ...writes.filter(({ isAside }) => isAside)]
+    for (const one of this.#aside.splice(0, this.#aside.length - asideMax)) this.#note(one, false)
     for (const one of writes.filter(({ isAside }) => !isAside)) {
       const { sent } = one
       if (sent && this.#visits.get(sent.visit)?.writes.some((other) => other.sent.number === sent.number)) continue
@@ -193,8 +207,7 @@ export class WriteOutbox {
     if (this.#hasConnected || this.#user !== undefined) return
     this.#user = user
     this.#login = this.clock.madeAt()
-    for (const one of this.#all.keys()) if (one.user === undefined) Object.assign(one, { user, login: this.#login })
-    this.version += 1
+    for (const one of this.#all.keys()) if (one.user === undefined) this.change(one, { user, login: this.#login })
   }
 
   /** Notes that a dial has ended. A later one may find a user who has logged in since. */
@@ -213,6 +226,7 @@ export class WriteOutbox {
     const isDisputed = (one: Pending): boolean => user !== undefined && one.login !== undefined && !one.sent
     const own = this.#aside.filter((one) => one.user === user || isDisputed(one))
     this.#aside = this.#aside.filter((one) => one.user !== user && !isDisputed(one))
+    for (const one of own) this.#note(one, false)
     if (own.length > 0) this.adopt(own.map(({ isAside: _, ...one }) => one))
     // A server takes no write after a gap, so a visit stays whole.
     for (const [name, { writes }] of this.#visits) {
@@ -242,9 +256,8 @@ export class WriteOutbox {
         continue
       }
       this.#unsent.delete(one)
-      one.sent = { visit, server, number: this.#count += 1, at: this.clock.now, canResend: true }
+      this.change(one, { sent: { visit, server, number: this.#count += 1, at: this.clock.now, canResend: true } })
       this.#enlist(one as Sent)
-      this.version += 1
     }
     this.#assigned = { earlier, added: [] }
   }
@@ -270,7 +283,7 @@ export class WriteOutbox {
   waitForTab(held: readonly Pending[], ms: number): Pending[] {
     this.#tabTimer.advance(held, ms)
     this.recheck()
-    this.version += held.length
+    for (const one of held) this.#note(one, true)
     return held.filter(isOver)
   }
 
@@ -358,21 +371,21 @@ export class WriteOutbox {
    * lent, they wait until the clock is checked, because a late hello would date it too early.
    */
   stampOld(): void {
-    const old = [...this.#unsent].flatMap(withReplaced).filter(lacksStamp).sort(byAge)
+    const outer = this.unsent.filter((one) => withReplaced(one).some(lacksStamp))
+    const old = outer.flatMap(withReplaced).filter(lacksStamp).sort(byAge)
     this.needsTime = !this.clock.isChecked && old.some(({ lender }) => lender !== undefined)
     if (this.needsTime) return
     let above = 0
     for (const one of old) above = one.stamp = this.clock.stamp((one.write as Write).name, above, one)
-    this.version += old.length
+    for (const one of outer) this.#note(one, true)
   }
 
   /** Puts the unanswered and later writes to a register above the stamp that the server has given to an answered one. */
   raise({ raised = [] }: Answer): void {
     for (const [name, given] of raised) {
       let stamp = given
-      for (const one of this.index.writesTo(name).sort(byAge)) stamp = one.stamp = Math.max(one.stamp, stamp + 1)
+      for (const one of this.index.writesTo(name).sort(byAge)) this.change(one, { stamp: stamp = Math.max(one.stamp, stamp + 1) })
       this.clock.stamp(name, stamp)
-      this.version += 1
     }
   }
 
@@ -394,7 +407,7 @@ export class WriteOutbox {
     if (!one.sent) this.#assigned?.added.push(one)
     this.index.add(one, isDoubtful)
     this.removalGate.share(one)
-    this.version += 1
+    this.#note(one, true)
   }
 
   /** Returns the order of the write. The caller removes it from its visit. */
@@ -404,8 +417,14 @@ export class WriteOutbox {
     this.#unsent.delete(one)
     this.index.delete(one)
     this.recheck()
-    this.version += 1
+    this.#note(one, false)
     return order
+  }
+
+  #note(one: Pending, isKept: boolean): void {
+    this.version += 1
+    this.index.noteChange(one)
+    this.onChange?.(one, isKept)
   }
 
   /** Moves the register writes that cannot be repeated in their earlier visit, and returns what stays in those visits. */
@@ -429,16 +448,14 @@ export class WriteOutbox {
     const [later] = this.index.writesTo(write.name).filter((one) => byAge(one, refused) > 0).sort(byAge)
     if (later === undefined) this.#insert({ ...previous, user, login, replaced: replaced.slice(0, -1) }, order)
     else {
-      later.replaced = remembered([...replaced, ...later.replaced ?? []])
+      this.change(later, { replaced: remembered([...replaced, ...later.replaced ?? []]) })
       this.#all.set(later, Math.min(order, this.#all.get(later) as number))
     }
     this.#sortUnsent()
   }
 
   #give(user: string | undefined, matches: (one: Pending) => boolean): void {
-    const writes = this.all.filter(matches)
-    for (const one of writes) Object.assign(one, { user, login: undefined })
-    this.version += writes.length
+    for (const one of this.all.filter(matches)) this.change(one, { user, login: undefined })
   }
 
   #sortUnsent(): void {

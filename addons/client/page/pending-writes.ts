@@ -59,6 +59,8 @@ const noWrites: readonly Pending[] = []
 
 export class PendingWriteIndex {
   size = 0
+  /** The writes that may have changed a value since `takeChanged`. */
+  readonly #changed = new Set<Write>()
   readonly #doubtful = new WeakSet<Pending>()
   readonly #entries: Partial<Record<Kind, Map<string, Entry>>> = {}
 
@@ -89,7 +91,18 @@ export class PendingWriteIndex {
     this.size -= 1
   }
 
+  noteChange({ write }: Pending): void {
+    if (write !== null) this.#changed.add(write)
+  }
+
+  takeChanged(): Write[] {
+    const changed = [...this.#changed]
+    this.#changed.clear()
+    return changed
+  }
+
   setDoubtful(one: Pending, isDoubtful: boolean): void {
+    this.noteChange(one)
     this.delete(one)
     this.add(one, isDoubtful)
   }

@@ -16,6 +16,9 @@ import { hasFeature, type Answer, type Hello } from '../messages.js'
 import type { Pending, Write } from './pending-writes.js'
 import { isOver, WaitTimer, type Wait } from './wait-timer.js'
 
+/** What all removals of a page wait for. */
+export type SharedWait = Pick<Pending, 'after' | 'waits'>
+
 export class RemovalGate {
   /** The seq of each author that has confirmed an addition. */
   readonly #seqs = Object.create(null) as Record<string, number>
@@ -23,13 +26,16 @@ export class RemovalGate {
   #waits = Object.create(null) as Record<string, Wait>
   readonly #timer = new WaitTimer()
 
+  get shared(): SharedWait {
+    return { after: this.#seqs, waits: this.#waits }
+  }
+
   /** Call with each write that enters the outbox. */
   share(one: Pending): void {
     if (!isRemoval(one.write)) return
     for (const [author, seq] of Object.entries(one.after ?? {})) this.note(author, seq)
     for (const [author, wait] of Object.entries(one.waits ?? {})) this.#waits[author] ??= wait
-    one.after = this.#seqs
-    one.waits = this.#waits
+    Object.assign(one, this.shared)
   }
 
   /** Returns a request for each author whose additions this server may lack. Removals wait while there is one. */

@@ -61,7 +61,7 @@ const unsureMs = 86_400_000
 
 export class Replicator implements ValueContext {
   version = 0
-  lastWrite: Write | null = null
+  lastWrites: readonly Write[] = []
   /** Whether the server has answered all that the client asked when it connected, and is not `isPartial`. */
   isCoherent = false
   isPartial = false
@@ -95,7 +95,7 @@ export class Replicator implements ValueContext {
     this.#lacksStorage = keep !== undefined && !canKeep(scope)
     this.#outboxStorage = keep === undefined || this.#lacksStorage ? null : new OutboxStorage(scope, time, keep, this.outbox, {
       change: () => {
-        this.#bump(null)
+        this.#bump()
         this.#askForAdditions()
         this.#flush()
         this.#subscriptions.notify(() => true)
@@ -184,7 +184,7 @@ export class Replicator implements ValueContext {
     this.cleanups.close()
     await this.#stop('closed')
     const rest = this.outbox.clear()
-    this.#bump(null)
+    this.#bump()
     this.#reportUnsure(rest)
   }
 
@@ -205,7 +205,7 @@ export class Replicator implements ValueContext {
       throw misuse('keep needs IndexedDB, which Node and React Native lack: leave the option out there')
     const stamp = write.kind === 'register' ? Math.max(above, this.#subscriptions.stampOf(write)) : 0
     this.outbox.add(write, stamp, this.#outboxStorage?.lent.lenderOf(write))
-    this.#bump(write)
+    this.#showChanges()
     this.link?.noteUse()
     this.#flushSoon()
     if (this.#state === 'suspended' && this.#outboxStorage !== null) return void this.#stop('suspended')
@@ -252,7 +252,7 @@ export class Replicator implements ValueContext {
     if (this.#isActive) this.#send(true)
     this.#state = state
     const left = keep?.leave(state === 'suspended')
-    this.#bump(null)
+    this.#bump()
     this.link?.stop()
     return left
   }
@@ -312,7 +312,7 @@ export class Replicator implements ValueContext {
     this.#suffix = uniqueName(this.#scope)
     this.outbox.begin(hello)
     this.#outboxStorage?.saveUser(hello.user ?? '')
-    this.#bump(null)
+    this.#bump()
     this.#retryAfter(retryMsMin, hello)
     this.#flush()
   }
@@ -368,7 +368,7 @@ export class Replicator implements ValueContext {
     this.outbox.removalGate.receive(answer, answered)
     this.#outboxStorage?.confirm(answer, outcomes.flatMap(([writes]) => writes))
     if (has || outcomes.some(([writes]) => writes.length > 0)) this.#flushSoon()
-    this.#bump(null)
+    this.#bump()
     for (const [writes, [, last, code]] of outcomes) {
       const one = writes.at(-1)
       if (last === null) this.#reportUnsure(writes)
@@ -376,7 +376,7 @@ export class Replicator implements ValueContext {
       else if (code !== undefined && one?.sent?.number === last) this.#reportRefusal(one, code)
     }
     for (const [name, code] of no) this.#events.refused({ kind: 'register', name, value: this.#announcements.whoOf(name) }, code)
-    this.#subscriptions.notify((value) => updated.has(value) || changed.some((write) => value.covers(write)))
+    this.#subscriptions.notify((value) => value.isList || updated.has(value) || changed.some((write) => value.covers(write)))
     this.#review()
   }
 
@@ -397,11 +397,15 @@ export class Replicator implements ValueContext {
     this.#review()
   }
 
-  /** Makes handles compute their values again, and the outbox check its held writes. `write` is the only change, if there is but one. */
-  #bump(write: Write | null): void {
+  /** Makes handles compute their values again, and the outbox check its held writes. */
+  #bump(): void {
+    this.#showChanges()
+    this.outbox.recheck()
+  }
+
+  #showChanges(): void {
     this.version += 1
-    this.lastWrite = write
-    if (write === null) this.outbox.recheck()
+    this.lastWrites = this.pending.takeChanged()
   }
 
   #review(): void {
@@ -412,7 +416,7 @@ export class Replicator implements ValueContext {
   /** Reports the writes of other users. They may still count if they were sent, or if `keep` holds them. */
   #reportForeign(foreign: readonly Pending[]): void {
     const mayCount = ({ sent, isAside }: Pending): boolean => sent !== undefined || isAside === true
-    this.#bump(null)
+    this.#bump()
     for (const one of foreign.filter((one) => !mayCount(one)).flatMap(withReplaced)) this.#reportRefusal(one, 'ERR_RIGHT')
     this.#reportUnsure(foreign.filter(mayCount))
     this.#subscriptions.notify(() => true)

@@ -36,8 +36,8 @@ export type WriteOptions = {
 export interface ValueContext {
   /** Rises whenever a value may have changed. */
   readonly version: number
-  /** The write that has caused the last rise of `version`; null if anything else has. */
-  readonly lastWrite: Write | null
+  /** The writes that have come, gone or changed with the last rise of `version`. */
+  readonly lastWrites: readonly Write[]
   readonly pending: PendingWriteIndex
   /** Whether the server has said that it may lack data. */
   readonly isPartial: boolean
@@ -70,6 +70,8 @@ export class Value<T> extends Shown {
   private readonly stamps = new Map<string, number>()
   /** The server's rows with the unanswered writes applied, sorted by name. */
   protected merged: Row[] = []
+  /** The names whose rows are outdated in `merged`; null if all may be. */
+  private outdated: Set<string> | null = null
   private readonly listeners = new Set<() => void>()
   private cached: { version: number; text: string | undefined; value: T } | undefined
   /** The JSON of the value for which the listeners were last called. */
@@ -122,13 +124,15 @@ export class Value<T> extends Shown {
 
   /** Like `value`, but it never throws. Until the server has answered, it is `initial` with the unanswered writes. */
   get valueSoFar(): T {
-    const { cached, topic, context: { version, lastWrite } } = this
+    const { cached, topic, outdated, context: { version, lastWrites } } = this
     if (cached?.version === version && topic !== null) return cached.value
-    if (cached?.version !== version - 1 || lastWrite === null || topic === null) this.mergeAll()
-    else if (this.covers(lastWrite)) this.mergeOne(lastWrite)
+    if (cached?.version !== version - 1 || outdated === null) this.mergeAll()
     else {
+      for (const write of lastWrites) if (this.covers(write)) outdated.add(write.name)
       cached.version = version
-      return cached.value
+      if (outdated.size === 0) return cached.value
+      for (const name of outdated) this.mergeOne(name)
+      outdated.clear()
     }
     const fresh = this.compute(this.merged) as T
     const text = JSON.stringify(fresh) as string | undefined
@@ -197,9 +201,11 @@ export class Value<T> extends Shown {
   receive(rows: readonly Row[], isWhole: boolean): void {
     if (isWhole) this.rows.clear()
     if (isWhole) this.setCurrent(true)
+    if (isWhole) this.outdated = null
     const { stamps, context: { pending } } = this
     for (const name of stamps.keys()) if (!pending.hasWritesTo(name)) stamps.delete(name)
     for (const row of rows) {
+      this.outdated?.add(row[0])
       if (this.isList && row[1] > 0 && pending.hasWritesTo(row[0])) stamps.set(row[0], row[1])
       // A row without a value removes its name from a list.
       if (row.length > 2 || !this.isList) this.rows.set(row[0], row)
@@ -252,11 +258,12 @@ export class Value<T> extends Shown {
     const written = this.isList ? [...pending.names(kind)].filter((name) => name.startsWith(prefix)) : [prefix]
     const names = [...new Set([...rows.keys(), ...written])].sort()
     this.merged = names.map((name) => pending.apply(kind, name, this.rowOf(name))).filter(hasValue)
+    this.outdated = new Set()
   }
 
-  /** Updates only the row of a write, so that a long list is not sorted for each one. */
-  private mergeOne({ kind, name }: Write): void {
-    const { merged } = this
+  /** Updates one row, so that a long list is not sorted for each write and each answer. */
+  private mergeOne(name: string): void {
+    const [[kind], { merged }] = [this.topic as Topic, this]
     const at = countBefore(merged, ([other]) => other < name)
     const row = this.context.pending.apply(kind, name, this.rowOf(name))
     merged.splice(at, merged[at]?.[0] === name ? 1 : 0, ...[row].filter(hasValue))

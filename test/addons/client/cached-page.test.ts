@@ -147,7 +147,7 @@ test('stores nothing for the answered writes of a page that is back, while anoth
     page.client.counter('x').increment()
     await world.run(200)
   }
-  t.equal(storage.records.size, 1)
+  t.equal(storage.size, 1)
 })
 
 test("does not hold a third tab's writes for those of a cached page", async (t) => {

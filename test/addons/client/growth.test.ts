@@ -60,6 +60,26 @@ test('does as much for a write that waits for another tab after 1,000 such write
   t.equal(visits[1], visits[0])
 })
 
+test('does as much for an answer that changes a list when 3,000 writes wait as when 1,000 do', async (t) => {
+  const visits: number[] = []
+  for (const count of [1_000, 3_000]) {
+    const world = new World()
+    world.server('a')
+    const page = world.page()
+    const list = page.watch(page.client.list('note/', { last: 5 }))
+    await world.run(500)
+    const { end, end: { onData } } = page
+    let most = 0
+    end.onData = (data) => most = Math.max(most, visitsOf(() => onData(data)))
+    for (let i = 0; i < count; i += 1) page.client.register(`note/${1_000 + i}`).write(i)
+    await world.run(5_000)
+    visits.push(most)
+    t.deepEqual([list.value.at(-1)?.[1], page.client.status.value.pending], [count - 1, 0])
+  }
+  const [few = 0, many = 0] = visits
+  t.ok(many < 1.1 * few, `${few} and ${many} visits`)
+})
+
 /** Makes a random write to the set `x`, and returns what it does to the elements. */
 function edit(client: Client, chance: Chance): (elements: Set<string>) => unknown {
   const [element, odds] = [String(chance.whole(1, 6)), chance.next()]

@@ -119,7 +119,7 @@ test('repeats a register write that a page has kept for a server of 0.17.0 when 
   page.client.register('seat').write('ann')
   await world.run(300)
   page.crash()
-  for (const [key, text] of storage.records) storage.records.set(key, (text as string).replace(',"canResend":true', ''))
+  storage.downgrade((one) => ({ ...one, sent: { ...one.sent, canResend: undefined } }))
   // The journal of 0.17.0 can keep the number of the write without its value.
   const numbers = [...server.shelf?.copy() ?? []].filter(([key]) => key.startsWith(visitKey('')))
   server.kill().shelf?.putBack(new Map([...earlier, ...numbers]), true)

@@ -3,7 +3,9 @@
  *
  * Transactions run in the order in which they began. Those of a page that has crashed may be lost.
  */
-import type { Db, DbRequest, DbTransaction, Scope } from '../../../addons/client/page/globals.js'
+import type { Db, DbKeys, DbRequest, DbTransaction, Scope } from '../../../addons/client/page/globals.js'
+import type { Pending } from '../../../addons/client/page/pending-writes.js'
+import { recordsOf, WriteLog } from '../../../addons/client/page/write-log.js'
 import type { Time } from '../../../lib/base/time.js'
 
 /** The page that uses the storage. `call` runs a callback when, and if, the page runs. */
@@ -13,6 +15,8 @@ const userKey = '[]'
 
 export class Storage {
   readonly records = new Map<string, unknown>()
+  /** The characters that pages have tried to store. */
+  written = 0
   /** Which transactions fail: those that add data, as when the disk is full, or all that change any. */
   fails: 'never' | 'put' | 'always' = 'never'
   /** Whether the next transaction that reads a record fails. */
@@ -38,9 +42,24 @@ export class Storage {
     return [...this.records].some(([key, text]) => key !== userKey && text !== '[]')
   }
 
-  /** The number of records, without that of the last user. */
+  /** The number of records and confirmations. */
   get size(): number {
-    return this.records.size - Number(this.records.has(userKey))
+    const keys = [...this.records.keys()]
+    return recordsOf(keys).size + keys.filter((key) => key.startsWith('["')).length
+  }
+
+  /** The writes of each record. */
+  get writes(): Pending[][] {
+    return [...recordsOf([...this.records.keys()].sort())].map(([name, keys]) =>
+      new WriteLog(name, keys, keys.map((key) => this.records.get(key) as string)).writes
+    )
+  }
+
+  /** Replaces the records by those of format 1, in which `convert` has given each write an older form. */
+  downgrade(convert: (one: Pending) => object): void {
+    const { writes } = this
+    this.records.clear()
+    for (const [i, record] of writes.entries()) this.records.set(`page${i}`, JSON.stringify(record.map(convert)))
   }
 
   /** Whether a transaction is running. */
@@ -49,7 +68,7 @@ export class Storage {
   }
 
   /** Returns the globals of a page. */
-  scopeOf(user: User): Pick<Scope, 'indexedDB' | 'navigator'> {
+  scopeOf(user: User): Pick<Scope, 'indexedDB' | 'IDBKeyRange' | 'navigator'> {
     const open = (): DbRequest<Db> => {
       const request = Object.assign(requestOf(this.#connect(user)), { error: this.openError })
       const answer = (): void =>
@@ -67,7 +86,11 @@ export class Storage {
           resolve(Promise.resolve(hold({})).then(() => this.#locks.delete(name)))
         }))
       })
-    return { indexedDB: { open }, navigator: { locks: { request } } }
+    return {
+      indexedDB: { open },
+      IDBKeyRange: { bound: (lower, upper) => ({ lower, upper }) },
+      navigator: { locks: { request } }
+    }
   }
 
   /** Closes all connections without the event `close`, as Safari does. */
@@ -113,6 +136,10 @@ export class Storage {
       steps.push(() => Object.assign(request, { result: run() }))
       return request
     }
+    const keysIn = (keys: DbKeys): string[] =>
+      typeof keys === 'string'
+        ? [keys].filter((key) => records.has(key))
+        : [...records.keys()].filter((key) => key >= keys.lower && key <= keys.upper).sort()
     const transaction: DbTransaction = {
       error: new Error('the simulated disk is full'),
       oncomplete: null,
@@ -120,8 +147,13 @@ export class Storage {
       commit() {},
       objectStore: () => ({
         get: (key) => Object.assign(step('read', () => records.get(key)), { error: this.readError }),
+        getAll: (keys) =>
+          Object.assign(step('read', () => keysIn(keys).map((key) => records.get(key) as string)), { error: this.readError }),
         getAllKeys: () => step('list', () => [...records.keys()].sort()),
-        put: (value, key) => step('put', () => records.set(key, value)),
+        put: (value, key) => {
+          this.written += key.length + (value as string).length
+          return step('put', () => records.set(key, value))
+        },
         delete: (key) => step('delete', () => records.delete(key))
       })
     }

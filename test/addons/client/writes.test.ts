@@ -210,15 +210,7 @@ test('sends a write that a page of 0.17.0 has kept as edit', async (t) => {
   page.client.set('s').add('e')
   await world.run(200)
   page.crash()
-  for (const [key, text] of storage.records) {
-    const writes = JSON.parse(text as string) as { write: unknown }[]
-    const asEdit = (one: { write: unknown }): object => ({
-      ...one,
-      write: { kind: 'counter', name: '', amount: 0 },
-      edit: one.write
-    })
-    storage.records.set(key, JSON.stringify(writes.map(asEdit)))
-  }
+  storage.downgrade((one) => ({ ...one, write: { kind: 'counter', name: '', amount: 0 }, edit: one.write }))
   world.page({ storage })
   await world.run(500)
   t.deepEqual(server.node.store.set('s').values(), ['e'])

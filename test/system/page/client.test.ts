@@ -44,7 +44,7 @@ const script = `import { createClient } from 'pull-gossip/client'
       return all
     },
     hasRecords: async () => (await records()).length > 0,
-    hasWrites: async () => (await records()).some((text) => JSON.parse(text).length > 0)
+    hasWrites: async () => (await records()).some((text) => text !== '[]')
   })`
 
 const voteWhileLeaving =
@@ -298,6 +298,41 @@ forEachRelease('a page beside a cached page', (project, version) => {
   })
 })
 
+forEachRelease('kept writes', (project, version) => {
+  test(`counts each vote once when pages of ${version} and new ones take turns`, { skip }, async (t) => {
+    const [context, { port }, old] = await Promise.all([profileOf(t), hostOf(t, 'turns'), bundled(script, project)])
+    const today = await (code ??= bundled(script, openToday()))
+    const scripts = { '/kept.js': old }
+    const front = Object.assign(await Front.open(t, scripts), { ports: [port] })
+    const open = async (page: string): Promise<Tab> => {
+      scripts['/kept.js'] = page
+      const tab = await Tab.open(t, context, `${front.url}/kept`)
+      await tab.until("typeof vote === 'function'")
+      return tab
+    }
+    const [oldTab, newTab] = [await open(old), await open(today)]
+    for (const tab of [oldTab, newTab]) await tab.run('client.ready()')
+    // Each page leaves two votes that the server has, and three that it lacks.
+    front.drops = 'answers'
+    for (const tab of [oldTab, newTab]) await tab.run('vote(2)')
+    await reaches(port, 4)
+    front.ports = []
+    front.cut()
+    await newTab.until('!client.coherent')
+    await newTab.run('vote(3); client.close()')
+    const stored = await newTab.run("records('getAllKeys')")
+
+    const rolledBack = await open(old)
+    await rolledBack.run('client.settled().then(() => client.close())')
+    t.deepEqual(await rolledBack.run("records('getAllKeys').then((keys) => [keys, votes.value, problems])"), [stored, 0, []])
+
+    await oldTab.until('!client.coherent')
+    await oldTab.run('vote(3); client.close()')
+    front.ports = [port]
+    await isExact(t, await open(today), port, 10, 'a new page sends the votes of both')
+  })
+})
+
 test('counts each vote once when two tabs vote offline, and one of them is closed', { skip }, async (t) => {
   const [context, { port }] = await Promise.all([profileOf(t), hostOf(t, 'tabs')])
   const front = await frontOf(t, port)
@@ -331,7 +366,7 @@ async function startBrowser(t: Test, profile: string): Promise<BrowserContext> {
 
 /**
  * Leaves one record in the profile for each of `counts`, with a vote and that many drafts of 9 kB.
- * Chromium stores a large record in a file of its own.
+ * Chromium stores a large save in a file of its own.
  */
 async function keepDrafts(t: Test, profile: string, front: Front, counts: number[]): Promise<void> {
   const context = await startBrowser(t, profile)

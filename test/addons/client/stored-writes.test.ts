@@ -1,0 +1,120 @@
+/**
+ * Tests that the option `keep` stores each change of a write, and that it writes no more for that
+ * when many writes wait.
+ */
+import test from 'tape'
+import { mayEdit } from './edit-stories.js'
+import type { Storage } from './storage.js'
+import { World, type Page } from './world.js'
+
+const note = 'x'.repeat(1_000)
+
+function offlinePage(world: World, storage: Storage): Page {
+  return world.page({ storage, route: () => undefined })
+}
+
+/** Returns the characters that the storage holds. */
+function lengthOf({ records }: Storage): number {
+  return [...records.values()].join('').length
+}
+
+test('stores each offline note a few times at most, until the server has confirmed them all', async (t) => {
+  const world = new World()
+  const [server, storage] = [world.server('a'), world.storage()]
+  const page = offlinePage(world, storage)
+  for (let i = 0; i < 1_000; i += 1) {
+    page.client.register(`note/${i}`).write(note)
+    await world.run(10)
+  }
+  t.ok(storage.written < 2_000_000, `${storage.written} characters offline`)
+  page.crash()
+  world.page({ storage })
+  await world.run(10_000)
+  t.ok(storage.written < 10_000_000, `${storage.written} characters in all`)
+  const sent = Array.from({ length: 1_000 }, (_, i) => server.node.store.register(`note/${i}`).value)
+  t.deepEqual([sent.every((value) => value === note), storage.size], [true, 0])
+})
+
+test('does not store the earlier notes again when each page adds one', async (t) => {
+  const world = new World()
+  const storage = world.storage()
+  for (let i = 0; i < 40; i += 1) {
+    const page = offlinePage(world, storage)
+    page.client.register(`note/${i}`).write(note)
+    await world.run(100)
+    await page.hide(i % 2 === 0 ? 'gone' : 'frozen')
+  }
+  await world.run(100)
+  t.ok(storage.written < 40 * 5 * note.length, `${storage.written} characters`)
+  t.deepEqual(storage.writes.map(({ length }) => length), [40])
+})
+
+test('holds no more after 300 offline versions of a draft than a few of them take', async (t) => {
+  const world = new World()
+  const [server, storage] = [world.server('a'), world.storage()]
+  const page = offlinePage(world, storage)
+  let longest = 0
+  for (let i = 0; i < 300; i += 1) {
+    page.client.register('draft').write(note + i)
+    await world.run(10)
+    longest = Math.max(longest, lengthOf(storage))
+  }
+  // A write remembers 16 of those that it has replaced.
+  t.ok(longest < 3 * 17 * note.length, `${longest} characters`)
+  await world.run(100)
+  page.crash()
+  world.page({ storage })
+  await world.run(500)
+  t.equal(server.node.store.register('draft').value, `${note}299`)
+})
+
+const mishaps: Record<string, (storage: Storage, write: () => Promise<void>) => unknown> = {
+  "the site's data was cleared": (storage) => storage.clear(),
+  'the quota was full for a while': async (storage, write) => {
+    storage.fails = 'put'
+    await write()
+    storage.fails = 'never'
+  },
+  'the disk has failed for a while': async (storage, write) => {
+    storage.fails = 'always'
+    await write()
+    storage.fails = 'never'
+  }
+}
+
+for (const [when, happen] of Object.entries(mishaps)) {
+  test(`stores all writes again with the next one when ${when}`, async (t) => {
+    const world = new World()
+    const [server, storage] = [world.server('a'), world.storage()]
+    const page = offlinePage(world, storage)
+    let count = 0
+    const write = (): Promise<void> => {
+      count = page.client.counter('x').increment().value
+      return world.run(100)
+    }
+    for (let i = 0; i < 10; i += 1) await write()
+    await happen(storage, write)
+    await write()
+    page.crash()
+    world.page({ storage })
+    await world.run(500)
+    t.equal(server.counter('x'), count)
+  })
+}
+
+test('keeps the order of writes when two tabs compete for those of a page and of its successor', async (t) => {
+  for (let seed = 1; seed <= 10; seed += 1) {
+    const world = new World(seed)
+    const [server, storage] = [world.server('a', mayEdit), world.storage()]
+    for (const action of ['add', 'delete'] as const) {
+      const page = offlinePage(world, storage)
+      page.client.set('cart')[action]('tea')
+      page.client.counter('x').increment()
+      await world.run(100)
+      page.crash()
+    }
+    for (let i = 0; i < 2; i += 1) world.page({ storage })
+    await world.run(3_000)
+    t.deepEqual([server.node.store.set('cart').values(), server.counter('x'), storage.size], [[], 2, 0], `seed ${seed}`)
+  }
+})
