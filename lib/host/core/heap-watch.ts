@@ -24,13 +24,18 @@ const retryMs = 1_000
 
 let fullBytes = Infinity
 let usedBytes = 0
+let wasFull = false
 /** How much the hosts have grown since the last measurement. */
 let grownBytes = 0
 
 /** Returns how full the heap is. At 1, the hosts refuse to grow. */
 export function heapFill(): number {
-  if (usedBytes >= fullBytes) measure()
+  if (wasFull) measure()
   return usedBytes / fullBytes
+}
+
+function mayBeFull(): boolean {
+  return wasFull
 }
 
 function count(bytes: number): void {
@@ -42,6 +47,7 @@ function measure(): void {
   if (fullBytes === Infinity) fullBytes = fullShare * heapBytesMax()
   usedBytes = Math.max(0, Math.min(heapBytes(), usedBytes + followFactor * grownBytes))
   grownBytes = 0
+  wasFull = usedBytes >= fullBytes
 }
 
 /** Makes a host's quota depend on the heap. A host in virtual time must repeat its history, and so is left alone. */
@@ -59,7 +65,7 @@ export function watchHeap(core: Core): void {
     // Without a peer, the timer would only keep a dropped host in memory.
     if (replica.sessions.size > 0 && fill() < 1) replica.askAgain()
   }
-  quota.heap = { count, fill }
+  quota.heap = { count, mayBeFull, fill }
   count(quota.bytes)
   void streams.idle.then(() => {
     cancelRetry?.()

@@ -10,6 +10,7 @@ import type { Author } from '../../log/author.js'
 import type { Change } from '../../log/change.js'
 import type { Expire } from '../../log/expire-time.js'
 import { updateOf } from '../../log/row-names.js'
+import type { Expiry } from '../../log/name-expiry.js'
 import type { Seq } from '../../log/seq-set.js'
 import { endOfUse } from '../../log/uses.js'
 import { hashesMax, type Seal, type Seals } from '../../signed/seals.js'
@@ -176,7 +177,7 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
   let i = 0
   let before = 0
   for (const change of changes) {
-    const { seq, name: { text }, part, expire, body } = change
+    const { seq, name: { text, expiry }, part, expire, body } = change
     const wire = kind.encodeCompact === undefined ? kind.encodeText?.(body) ?? kind.encode(body, part) : kind.encodeCompact(body)
     // Most messages have one change, and V8 would allocate 17 slots at the first `push`.
     if (i === 0) {
@@ -189,7 +190,7 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
       message.c.push(wire)
     }
     // Send the latest known expiry too, so that the receiver does not expire the name too early.
-    const known = knownExpiry(kind, change)
+    const known = expiry === null ? null : knownExpiry(kind, change, expiry)
     const end: Expire | [Expire, number] = known === null || known === expire ? expire : [expire, known]
     // Most changes need neither of these columns.
     if (message.p !== undefined || part !== '') (message.p ??= new Array<string>(i).fill('')).push(part)
@@ -205,11 +206,9 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
  * The expiry of a cell's name. A cell without an expiry gets the end of its use, or a peer that has
  * dropped that use would count it in the next.
  */
-function knownExpiry(kind: Kind, change: Change): Expire {
-  const { name, name: { expiry } } = change
-  if (expiry === null) return null
+function knownExpiry(kind: Kind, change: Change, expiry: Expiry): Expire {
   if (expiry.uses === null || change.expire !== null || kind.startOf === undefined) return expiry.expire
-  return endOfUse(name, kind.startOf(change.part, change.body))
+  return endOfUse(change.name, kind.startOf(change.part, change.body))
 }
 
 /**
