@@ -84,13 +84,18 @@ export class RankingCache {
   }
 
   #orderFor(list: string | null, selection: Selection): ValueOrder | undefined {
-    if (list !== null && !this.#orders.has(list) && this.#pagesOf(list) + 1 >= sortedPagesMin)
+    const pages = list === null ? [] : this.#pagesOf(list)
+    if (!this.#orders.has(list)) {
+      if (pages.length + 1 < sortedPagesMin) return undefined
       this.#orders.set(list, new ValueOrder(this.core.replica, this.feed, selection))
+    }
+    // The earlier pages are now cheap to read again, so they need not slow down writes.
+    for (const { ranking } of pages) ranking.pause()
     return this.#orders.get(list)
   }
 
-  #pagesOf(list: string | null): number {
-    return [...this.#byKey.values()].filter((held) => held.list === list).length
+  #pagesOf(list: string | null): Held[] {
+    return [...this.#byKey.values()].filter((held) => held.list === list)
   }
 
   #makeSpace(visitor: Visitor | undefined): boolean {
@@ -130,7 +135,7 @@ export class RankingCache {
     this.#byKey.get(key)?.ranking.end()
     this.#byKey.delete(key)
     for (const [list, order] of this.#orders) {
-      if (this.#pagesOf(list) >= sortedPagesMin / 2) continue
+      if (this.#pagesOf(list).length >= sortedPagesMin / 2) continue
       order.end()
       this.#orders.delete(list)
     }

@@ -397,3 +397,21 @@ test('finishes a later page by value when the earlier pages are dropped during i
   t.equal(pairsOf(handle.value), 'votes/5991=5992')
   t.end()
 })
+
+test('spends little on a write for the many pages by value that were read before, and keeps them right', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'alpha')
+  fill(store, 'votes/', 200)
+  const cursors: (string | null)[] = []
+  pageThrough(store, { ...top, limit: 4 }, (_page, after) => cursors.push(after))
+  const { nameRules } = store.replica
+  const shown = nameRules.shown.bind(nameRules)
+  let reads = 0
+  nameRules.shown = (name) => (reads += 1, shown(name))
+  store.counter('votes/115').decrement(2)
+  clock.run(0)
+  t.ok(reads < 15, `${reads} reads of the counter`)
+  const { value } = store.query({ ...top, limit: 4, after: cursors[21] })
+  t.equal(pairsOf(value), 'votes/114=115 votes/113=114 votes/115=114 votes/112=113')
+  t.end()
+})
