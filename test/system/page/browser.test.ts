@@ -47,7 +47,7 @@ test('stores and the codec bundle for browsers, import nothing of Node, and leav
   const entries = [
     ['the main entry', 'index.ts', 535_000],
     ['createStore of the main entry', 'test/system/page/store.ts', 515_000],
-    ['a store without parts', 'addons/node/browser/create-small.ts', 340_000],
+    ['a store without parts', 'addons/node/browser/create-small.ts', 335_000],
     ['the codec alone', 'lib/protocol/wire/codec.ts', 14_500]
   ] as const
   for (const [name, path, most] of entries) {
