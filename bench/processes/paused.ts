@@ -22,6 +22,8 @@ const node = createNode({ ...who, journal, listen: 'tcp://127.0.0.1:0', pingMs: 
 const { store } = node
 
 const web = createServer((_, response) => response.end(String(store.counter('customer/0').value))).listen(0, '127.0.0.1')
+// After a long pause on a busy machine, this timeout would close a connection whose next request is waiting.
+web.keepAliveTimeout = 0
 await Promise.all([once(web, 'listening'), node.ready()])
 
 /** Does something many times, a few in each turn, as the requests to a server would. */
