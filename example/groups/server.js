@@ -6,7 +6,7 @@
  * Read pub.js for the pub, and page.jsx for the page.
  * Open an invitation in another browser profile for a second person. Other machines need
  * HTTPS in front of this server. The pub's files are in `data`.
- * In a copy of this folder, first run `npm install path/to/pull-gossip-0.19.0.tgz`.
+ * In a copy of this folder, first run `npm install path/to/pull-gossip-0.20.0.tgz`.
  */
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
