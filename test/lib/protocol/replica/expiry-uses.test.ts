@@ -425,6 +425,21 @@ test('gives an export a version that 0.19.0 refuses only once a cell has a start
   t.deepEqual(valuesOf(copy), [7])
 })
 
+test('gives an export that version when a cell with a start has joined a use without one', async (t) => {
+  const net = new Net()
+  const [hub, fresh] = [net.start('hub'), net.start('fresh')]
+  hub.counter('n').increment()
+  net.count(hub, 1)
+  net.count(fresh, 1)
+  net.dial(fresh, hub)
+  let text = ''
+  const exported = hub.exportTo({ write: (chunk, done) => done(void (text += chunk)), end: (done) => done() })
+  net.clock.run(second)
+  await exported
+  t.match(text, /^{[^\n]*"version":3,/)
+  t.end()
+})
+
 test('sends the newest expiring counters first to a peer that asks for that', (t) => {
   const net = new Net()
   const [hub, page] = [net.start('hub'), net.start('page', { newestFirst: true })]
