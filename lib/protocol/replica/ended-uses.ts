@@ -6,7 +6,7 @@
  */
 import { countBefore } from '../../base/binary-search.js'
 import { readQuoted } from '../kinds/counter-markers.js'
-import type { Change } from '../log/change.js'
+import type { Change, Origin } from '../log/change.js'
 import { momentOf } from '../log/expire-time.js'
 import { isMarkerKind } from '../log/marker-names.js'
 import type { Expiry } from '../log/name-expiry.js'
@@ -123,14 +123,15 @@ export function makeSpaceInName(replica: Replica, change: Change): void {
   dropUses(replica, expiry, countOldest(expiry.uses.list, (index) => overAtOf(replica, expiry, index) < Infinity))
 }
 
-/** Call when a peer has sent a change, even a duplicate. If it is the quote of an old use, that use's cells may follow. */
-export function noteLateQuote({ clock, lifetimes }: Replica, change: Change): void {
+/** Call for each received change, even a duplicate. If it is a peer's quote of an old use, that use's cells may follow. */
+export function noteLateQuote({ clock, lifetimes }: Replica, change: Change, from: Origin): void {
+  if (from === 0 || !isMarkerKind(change.name.kind)) return
   const { kind, expiry, twin } = change.name
-  if (expiry === null || !isMarkerKind(kind)) return
   const start = lifetimes.startOf(change)
   const isStray = twin !== undefined && start < oldestStartOf(twin)
   if (!isStray && !lifetimes.isPast(kind, undefined, change.expire)) return
-  expiry.note('lateQuoteAt', clock())
+  const noted = expiry ?? twin?.expiry
+  noted?.note('lateQuoteAt', clock())
   // Peers may have dropped that use, even if this host has never had it.
   twin?.expiry?.noteLost(start + 1)
 }
@@ -143,7 +144,7 @@ export function dropStrayQuotes(replica: Replica, name: Name): void {
   const { markers, expiry } = name
   if (markers === undefined || expiry === null || !name.kind.startsWith('counter')) return
   const { clock, lifetimes, limits, log } = replica
-  if (clock() < (markers.expiry?.notes.lateQuoteAt ?? 0) + limits.skewMsMax) return
+  if (clock() < (markers.expiry ?? expiry).notes.lateQuoteAt + limits.skewMsMax) return
   const keptFrom = name.isEmpty ? endsAt(name) : oldestStartOf(name)
   const isStray = (quote: Change): boolean => {
     const start = lifetimes.startOf(quote)

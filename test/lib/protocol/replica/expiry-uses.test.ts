@@ -308,23 +308,27 @@ test('drops a quote that arrives after its use was dropped', (t) => {
   t.end()
 })
 
-test('shows no reset count when it cleans up between a late quote and the write that brings its use back', (t) => {
-  const net = new Net()
-  const hub = net.start('hub')
-  const [start, end] = [hub.now(), hub.now() + 20 * minute]
-  net.clock.run(2 * hour)
-  net.count(hub, 1, 10 * minute)
-  // The hub visits the counter again when its first count would have expired.
-  net.count(hub, 1, 10 * minute - second)
-  const expire = hub.now() + 10 * minute
-  const quote = { s: [1, 'ann~1'], k: '-counter', q: [1], n: ['n'], p: [`bob~1@${start}.1`], c: [[500, 0]], e: [[end, expire]] }
-  const ann = new FakePeer(hub.createStream({ onEnd() {} })).hello('ann').say(quote)
-  net.clock.run(2 * second)
-  ann.say({ s: [2, 'bob~1'], k: 'counter', q: [9], n: ['n'], p: [`@${start}.1`], c: [510], e: [expire] })
-  net.clock.run(second)
-  t.deepEqual(valuesOf(hub), [12])
-  t.end()
-})
+for (const isLasting of [false, true]) {
+  const quoteText = `a late quote ${isLasting ? 'without' : 'with'} an expiry`
+  test(`shows no reset count when it cleans up between ${quoteText} and the write that brings its use back`, (t) => {
+    const net = new Net()
+    const hub = net.start('hub')
+    const [start, end] = [hub.now(), hub.now() + 20 * minute]
+    net.clock.run(2 * hour)
+    net.count(hub, 1, 10 * minute)
+    // The hub visits the counter again when its first count would have expired.
+    net.count(hub, 1, 10 * minute - second)
+    const expire = hub.now() + 10 * minute
+    const quote = { s: [1, 'ann~1'], k: '-counter', q: [1], n: ['n'], p: [`bob~1@${start}.1`], c: [[500, 0]] }
+    const ann = new FakePeer(hub.createStream({ onEnd() {} })).hello('ann')
+    ann.say(isLasting ? quote : { ...quote, e: [[end, expire]] })
+    net.clock.run(2 * second)
+    ann.say({ s: [2, 'bob~1'], k: 'counter', q: [9], n: ['n'], p: [`@${start}.1`], c: [510], e: [expire] })
+    net.clock.run(second)
+    t.deepEqual(valuesOf(hub), [12])
+    t.end()
+  })
+}
 
 test('refuses a cell whose start is not before its expiry', (t) => {
   const net = new Net()
