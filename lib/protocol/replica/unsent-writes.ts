@@ -8,6 +8,7 @@ import { LazySet } from '../../base/lazy.js'
 import type { Expiry } from '../log/name-expiry.js'
 import type { Name } from '../log/names.js'
 import { oldestStartOf, outlasts } from '../log/uses.js'
+import { isWrittenHere } from './acceptance.js'
 import { endsAt } from './lifetime.js'
 import type { Replica } from './replica.js'
 
@@ -22,7 +23,7 @@ export class UnsentWrites {
   /** When this host was last in sync with a peer that it expects; 0 if it never was. The journal may have an earlier time. */
   syncedAt = 0
   #storedAt = 0
-  /** The last life that `protect` has ended. The next one may spend its budgets. */
+  /** The last life that has ended to protect a total. The next one may spend its budgets. */
   endedLife: string | null = null
   #isRenewed = false
   /** The names that the sweep has left. */
@@ -72,11 +73,25 @@ export class UnsentWrites {
    * peers that have kept the counter alive. So this host goes on as a new author, once until its next sync.
    */
   protect(name: Name): void {
-    const { replica, replica: { own } } = this
+    const { own } = this.replica
     if (this.#isRenewed || !name.kind.startsWith('counter') || name.find(own, '') === undefined || !this.keeps(name)) return
     this.#isRenewed = true
-    this.endedLife = own.id
-    replica.beginNewLife()
+    this.#endLife()
+  }
+
+  /**
+   * Call before a count without a start. If this host had dropped its cell, and a peer has sent it back, another
+   * peer may hold higher totals of it. The count would replace those too.
+   */
+  protectReturned(name: Name): void {
+    const { dropped, lifetimes, own } = this.replica
+    const cell = own.lostAt > 0 && lifetimes.hasUses(name.kind) ? name.find(own, '') : undefined
+    if (cell !== undefined && !isWrittenHere(dropped, cell)) this.#endLife()
+  }
+
+  #endLife(): void {
+    this.endedLife = this.replica.own.id
+    this.replica.beginNewLife()
   }
 
   /** Call when the sweep leaves such cells. It gets the name again after the next sync, or else at the time that this returns. */

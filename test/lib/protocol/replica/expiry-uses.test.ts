@@ -557,15 +557,17 @@ test('brings no ended use back when it deletes a counter whose next use has not 
   t.end()
 })
 
-for (const restarts of [false, true]) {
-  test(`keeps all counts of a host that gets an earlier total of its own back, ${restarts ? 'restarts, ' : ''}and counts again`, (t) => {
+for (const [restarts, hasStart] of [[false, true], [true, true], [false, false], [true, false]]) {
+  const total = `an earlier total ${hasStart ? 'of its own' : 'without a start'}`
+  test(`keeps all counts of a host that gets ${total} back, ${restarts ? 'restarts, ' : ''}and counts again`, (t) => {
     const net = new Net()
     let host = net.start('host')
     const [early, late] = [net.start('early'), net.start('late')]
     // A host that is cut off from all would keep its counts.
     net.dial(host, net.start('other'))
     const [cutEarly, cutLate] = [net.dial(early, host), net.dial(late, host)]
-    net.count(host, 3)
+    if (!hasStart) host.counter('n').increment(1)
+    net.count(host, hasStart ? 3 : 2)
     cutEarly()
     net.count(host, 1_000)
     cutLate()
