@@ -51,7 +51,7 @@ export class JournalBarrier {
    * Returns the waiting frame once the journal is written. Until then, returns only frames that
    * reveal nothing about the log.
    */
-  next({ counts, heartbeat, extension, afterSilence, sender }: Session, now: number): Frame | null {
+  next({ counts, heartbeat, extension, afterSilence, replica, sender }: Session, now: number): Frame | null {
     const frame = this.take()
     // The peer sent a request while this frame waited. It would take the frame's claim for the
     // answer, so remove the claim. A new one follows.
@@ -59,6 +59,8 @@ export class JournalBarrier {
       delete frame.y
       delete frame.p
     }
+    // Pings have overtaken this frame, so the peer would take the wait for a lead of its own clock (peer-clock.ts).
+    if (frame !== null && 'a' in frame && frame.now !== undefined) frame.now = Math.floor(replica.clock())
     // The first frame is the hello, and nothing may be sent before it.
     if (frame !== null || counts.framesOut === 0) return frame
     return now >= heartbeat.dueAt ? sender.ping(now) : afterSilence.next(now) ?? extension?.next(now) ?? null

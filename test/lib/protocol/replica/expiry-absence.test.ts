@@ -204,6 +204,24 @@ test('starts a counter from empty again as soon as its fast clock is corrected',
   t.end()
 })
 
+test("starts a counter from empty when the hub's time of day has waited minutes for its disk", (t) => {
+  const clock = new Clock()
+  const journal = new Shelf(new Chance(2)).open(clock)
+  const { write } = journal
+  const [hub, edge] = [storeAt(clock, 'hub', { journal }), storeAt(clock, 'edge', { expect: ['hub'] })]
+  join(edge.createStream(), hub.createStream())
+  edge.counter('calls').increment(100, { expire: clock.date() + 3 * minute })
+  clock.run(minute)
+
+  journal.write = (...batch) => void clock.after(3 * minute, () => write(...batch))
+  for (let i = 0; i < 4; i += 1) {
+    edge.counter('other').increment()
+    clock.run(50 * second)
+  }
+  t.equal(edge.counter('calls').increment(1, { expire: clock.date() + hour }).value, 1)
+  t.end()
+})
+
 test("starts a counter from empty when only a visitor's clock is behind", (t) => {
   const pair = new Pair()
   pair.stop()
