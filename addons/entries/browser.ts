@@ -6,7 +6,7 @@ export { createFullNode, createNode, createStore, createTab, type FullNodeOption
 export { access, audits, bounds, journals, values } from '../../lib/host/core/parts.js'
 export type { Parts } from '../../lib/host/core/parts.js'
 export { query } from '../../lib/host/store/query/live-query.js'
-export type { DeleteAllOptions } from '../../lib/host/store/deletion.js'
+export { deleteAll, type DeleteAllOptions } from '../../lib/host/store/deletion.js'
 export { keepNode, type KeptNode } from '../node/browser/kept/keep-node.js'
 export type { KeptNodeOptions } from '../node/browser/kept/load.js'
 export type { NodeStatus } from '../node/browser/kept/status.js'

@@ -5,6 +5,7 @@ import test from 'tape'
 import { bigint, link, type Store } from '../../../../index.js'
 import { journals } from '../../../../lib/host/core/parts.js'
 import { createSmallStore } from '../../../../addons/node/browser/create-small.js'
+import { deleteAll } from '../../../../addons/entries/browser.js'
 import { query } from '../../../../lib/host/store/query/live-query.js'
 import { budget } from '../../../../addons/entries/kinds.js'
 import { Chance } from '../../../../addons/sim/chance.js'
@@ -328,7 +329,7 @@ test('deletes all other names, and then rejects, when deleteAll meets a number t
   link(a, page)
   clock.run(2 * minute)
   t.equal(await finish(clock, page.deleteAll({ prefix: 'ann/' })), 'ERR_OPTION')
-  t.equal(await finish(clock, page.deleteAll({ prefix: 'bob/' })), 0, 'but not if that name has expired')
+  t.equal(await finish(clock, deleteAll(page, { prefix: 'bob/' })), 0, 'but not if that name has expired')
   clock.run(1_000)
   t.deepEqual(a.names(), [{ kind: 'counter:bigint', name: 'ann/bytes' }])
 })
