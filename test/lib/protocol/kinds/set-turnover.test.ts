@@ -38,6 +38,22 @@ test('adds and removes any number of elements when few are present at a time', s
   t.end()
 })
 
+test('never fills a store with many sets that each keep one element', (t) => {
+  const store = storeAt(new Clock(), 'a', { limits: { cellsMax: 2_000 } })
+  const sets = Array.from({ length: 20 }, (_, i) => store.set(`room ${i}`))
+  for (const set of sets) set.add('stays')
+  t.doesNotThrow(() => {
+    for (let i = 0; i < 400; i += 1) {
+      for (const set of sets) {
+        set.add(`passes ${i}`)
+        set.delete(`passes ${i}`)
+      }
+    }
+  })
+  t.deepEqual(sets.map((set) => set.values()), sets.map(() => ['stays']))
+  t.end()
+})
+
 test('restores no removed and forgotten element, and loses no add, when a host returns', (t) => {
   const clock = new Clock()
   const [a, b] = storesAt(clock, 'a', 'b')
