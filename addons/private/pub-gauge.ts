@@ -34,6 +34,7 @@ export class PubGauge {
     this.max = max
     this.onTime(now)
     const percent = Math.floor(100 * used / max)
+    replica.quota.isPeerFilling = percent >= fillingPercent
     if (percent === this.#percent || percent < fillingPercent) return
     this.#percent = percent
     const message = `the group of "${replica.own.host}" uses ${percent} % of its pub's bytesMax ${max}. ` +

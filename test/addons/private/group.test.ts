@@ -3,6 +3,7 @@
  */
 import pull from 'pull-stream'
 import test from 'tape'
+import { pubOptions } from '../../../addons/entries/private.js'
 import { link } from '../../../index.js'
 import { doneIn } from '../../support/clock.js'
 import { heapAfterGc } from '../../support/gc.js'
@@ -200,4 +201,22 @@ test("refuses a member's export at its pub, and takes it at a member and at an o
     await store.importFrom(lines)
     t.deepEqual(store.set('list').values(), ['tea'])
   }
+})
+
+test('compacts a set that keeps one element before its tombstones fill the pub', async (t) => {
+  const club = await Club.open()
+  const [ann, pub] = [club.member('ann'), club.pub(pubOptions(club.group.ticket, { bytesMax: 200_000 }))]
+  const refused: string[] = []
+  for (const store of [ann, pub]) store.on('filling', () => {}).on('refused', ({ code }) => refused.push(code))
+  club.connect(ann, pub)
+  ann.set('online').add('stays')
+  for (let i = 0; i < 600; i += 1) {
+    ann.set('online').add(`passes ${i}`)
+    ann.set('online').delete(`passes ${i}`)
+    if (i % 10 === 0) club.clock.run(500)
+  }
+  club.clock.run(500)
+  const bob = club.member('bob')
+  club.visit(bob, pub)
+  t.deepEqual([bob.set('online').values(), refused], [['stays'], []])
 })
