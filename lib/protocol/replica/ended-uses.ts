@@ -45,8 +45,8 @@ export function wholeSince(replica: Replica, name: Name): number {
  * Whether this host may lack adds of a set's uses from the start `since` on, although its vector covers them. That is so if it
  * may have dropped some before it got the set again. It cannot learn that it has all of them back: any peer may keep one alive.
  */
-export function mayLackAdds({ clockSetback, limits }: Replica, name: Name, since: number): boolean {
-  const { expiry } = name
+export function mayLackAdds({ clockSetback, lifetimes, limits }: Replica, name: Name, since: number): boolean {
+  const expiry = lifetimes.hasUses(name.kind) ? name.expiry : null
   if (expiry === null) return false
   // The journal tells neither which names were dropped, nor how long the set's first cell took to arrive.
   const lostTo = Math.max(expiry.notes.lostTo, Math.min(clockSetback.loadedOverAt, expiry.since - limits.skewMsMax))
