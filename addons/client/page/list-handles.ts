@@ -3,6 +3,7 @@
  *
  * Both ask the server for one row more than they show. That row tells them whether more follows.
  */
+import { countBefore } from '../../../lib/base/binary-search.js'
 import { compareIn, cursorOf, type Page, type Position, type Selection } from '../../../lib/base/query.js'
 import type { Time } from '../../../lib/base/time.js'
 import { listOrder, type Kind, type Row, type Topic } from '../messages.js'
@@ -97,10 +98,16 @@ function pageFrom(merged: readonly Row[], known: ReadonlyMap<string, Row>, selec
   const isCut = known.size > limit
   // If the server has left out counters, the place of an unanswered count among them is unknown.
   const hasPlace = (name: string): boolean => !isByValue || known.has(name) || (!isCut && after === null)
-  const all = merged.map(([name, , value]) => ({ kind, name, value }) as Position)
+  const all = (isByValue ? merged : aroundCursor(merged, selection)).map(([name, , value]) => ({ kind, name, value }) as Position)
     .filter((row) => hasPlace(row.name) && (after === null || compareIn(selection, row, after) > 0))
     .sort((a, b) => compareIn(selection, a, b))
   const rows = all.slice(0, limit)
   const last = isCut || all.length > limit ? rows.at(-1) : undefined
   return { rows, next: last === undefined ? null : cursorOf(last, isByValue) }
+}
+
+/** Returns the rows among which a page by name and its following row are, so that a write need not sort all. */
+function aroundCursor(merged: readonly Row[], { limit, after, descending }: Selection): Row[] {
+  const at = countBefore(merged, ([name]) => after === null ? descending : name < after.name)
+  return merged.slice(Math.max(0, at - limit - 1), at + limit + 2)
 }

@@ -5,6 +5,7 @@
 import test from 'tape'
 import type { Client } from '../../../addons/entries/client.js'
 import { Chance } from '../../../addons/sim/chance.js'
+import type { Page as Rows } from '../../../lib/base/query.js'
 import { seed } from '../../support/seed.js'
 import { visitsOf } from '../../support/work.js'
 import { mayEdit } from './edit-stories.js'
@@ -41,6 +42,36 @@ test('does as much for a write to a watched set after 1,000 offline writes as af
     })
   })
   t.equal(many, few)
+  t.end()
+})
+
+test('does as much for a write to a watched query by name after 1,000 offline writes as after 100', (t) => {
+  const [few = 0, many = 0] = [100, 1_000].map((count) => {
+    const page = new World().page({ route: () => undefined })
+    const query = page.watch(page.client.query({ kind: 'register', prefix: 'note/', limit: 2 }))
+    for (let i = 0; i < count; i += 1) page.client.register(`note/${1_000 + i}`).write(i)
+    const visits = visitsOf(() => page.client.register('note/0').write(0))
+    t.deepEqual(query.value.rows.map(({ name }) => name), ['note/0', 'note/1000'])
+    return visits
+  })
+  t.ok(many < 1.1 * few, `${few} and ${many} visits`)
+  t.end()
+})
+
+test('shows each page of a query by name, in both directions, when all its rows are unanswered writes', (t) => {
+  const page = new World().page({ route: () => undefined })
+  const names = [...'abcdefghi']
+  for (const name of names) page.client.register(name).write(0)
+  for (const descending of [false, true]) {
+    const shown: string[] = []
+    let after: string | null = null
+    do {
+      const { rows, next }: Rows = page.client.query({ kind: 'register', limit: 2, descending, after }).valueSoFar
+      shown.push(...rows.map(({ name }) => name))
+      after = next
+    } while (after !== null)
+    t.deepEqual(shown, descending ? names.toReversed() : names)
+  }
   t.end()
 })
 
