@@ -45,7 +45,7 @@ export class KeptWrites {
   readonly #rejects = new Set<(error: Error) => void>()
   /**
    * Each state that the disk may have, the oldest first: the last successful save, the adopted
-   * records, and the running saves.
+   * records, and the running saves. Of a failed save, only its key remains.
    */
   #states: State[] = []
   /** The keys of the confirmations that the next `save` adds, and of those that it deletes. */
@@ -171,6 +171,8 @@ export class KeptWrites {
       this.#states.splice(0, this.#states.indexOf(state) + 1, commit())
     } catch (error) {
       this.#states = this.#states.filter((other) => other !== state)
+      // A browser that loses its connection may have committed the part, so the next save deletes it.
+      if (!this.#states.some(({ keys }) => keys.includes(key))) this.#states.unshift({ keys: state.keys, numbers: new Map() })
       throw error
     }
   }

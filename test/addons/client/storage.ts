@@ -21,6 +21,8 @@ export class Storage {
   fails: 'never' | 'put' | 'always' = 'never'
   /** Whether the next transaction that reads a record fails. */
   isNextReadLost = false
+  /** Whether the browser closes the database after it has committed the next save, which then never ends. */
+  isNextEndLost = false
   /** If this is set, each request for a record fails with it, although its transaction completes. */
   readError: Error | null = null
   /** Whether the user has blocked site data. Every request for a lock then rejects. */
@@ -102,8 +104,7 @@ export class Storage {
   clear(): void {
     this.#queue.fill(() => {})
     this.records.clear()
-    this.disconnect()
-    for (const db of this.#connections.splice(0)) db.onclose?.()
+    this.#close()
   }
 
   /** Frees the locks of a page that is gone. */
@@ -113,6 +114,11 @@ export class Storage {
 
   locksOf(user: User): number {
     return [...this.#locks.values()].filter((holder) => holder === user).length
+  }
+
+  #close(): void {
+    this.disconnect()
+    for (const db of this.#connections.splice(0)) db.onclose?.()
   }
 
   #connect(user: User): Db {
@@ -165,6 +171,10 @@ export class Storage {
       const hasFailed = isLost || (this.fails === 'always' ? !isReading : this.fails === 'put' && does.has('put'))
       if (!hasFailed) {
         for (const run of steps) run()
+      }
+      if (this.isNextEndLost && does.has('put')) {
+        this.isNextEndLost = false
+        return this.#close()
       }
       user.call(() => (hasFailed ? transaction.onabort : transaction.oncomplete)?.())
     })

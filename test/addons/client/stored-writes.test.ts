@@ -102,6 +102,24 @@ for (const [when, happen] of Object.entries(mishaps)) {
   })
 }
 
+test('counts each write once when the browser commits a save, but reports a failure', async (t) => {
+  const world = new World()
+  const [server, storage] = [world.server('a'), world.storage()]
+  const page = offlinePage(world, storage)
+  for (let i = 1; i <= 10; i += 1) {
+    storage.isNextEndLost = i === 10
+    page.client.counter('x').increment()
+    await world.run(100)
+  }
+  page.options.route = () => server
+  page.client.reconnect()
+  await world.run(500)
+  page.crash()
+  world.page({ storage })
+  await world.run(500)
+  t.deepEqual([server.counter('x'), page.told('error')], [10, ['error ERR_DISK']])
+})
+
 test('keeps the order of writes when two tabs compete for those of a page and of its successor', async (t) => {
   for (let seed = 1; seed <= 10; seed += 1) {
     const world = new World(seed)
