@@ -175,6 +175,8 @@ export class KeptWrites {
       if (!this.#states.some(({ keys }) => keys.includes(key))) this.#states.unshift({ keys: state.keys, numbers: new Map() })
       throw error
     }
+    // The database was opened again for this part, and may have lost the earlier ones.
+    if (base !== undefined && this.#log === null && !this.isClosed) await this.save()
   }
 
   #keysOf(record: string): DbKeys {

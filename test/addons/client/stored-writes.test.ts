@@ -70,6 +70,10 @@ test('holds no more after 300 offline versions of a draft than a few of them tak
 
 const mishaps: Record<string, (storage: Storage, write: () => Promise<void>) => unknown> = {
   "the site's data was cleared": (storage) => storage.clear(),
+  "the site's data was cleared without an event": (storage) => {
+    storage.records.clear()
+    storage.disconnect()
+  },
   'the quota was full for a while': async (storage, write) => {
     storage.fails = 'put'
     await write()
