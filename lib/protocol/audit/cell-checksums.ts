@@ -270,7 +270,8 @@ export class CellChecksums {
 
   /** Counts the cells of a name's present last use, in place of those of the earlier one. Returns the number of visited cells. */
   private moveStart(expiry: Expiry, countedTo: number, valuesTo: number): number {
-    const [{ name, lastStart }, part] = [expiry, this.partOf(expiry)]
+    const { name, lastStart } = expiry
+    const part = this.partOf(expiry)
     if (part.start === lastStart) return 0
     const cells = name.someCells(
       Infinity,
@@ -288,7 +289,8 @@ export class CellChecksums {
    */
   private move(expiry: Expiry, countedTo: number, valuesTo: number): number {
     const { name, expire } = expiry
-    const [from, to] = [this.spanOf(name), this.indexOf(expire)]
+    const from = this.spanOf(name)
+    const to = this.indexOf(expire)
     const part = this.partOf(expiry)
     this.countExpiry(expiry, -1)
     const cells = from !== to && Math.max(from, to) === Infinity ? name.cells() : []

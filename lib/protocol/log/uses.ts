@@ -68,7 +68,8 @@ export function oldestStartOf(name: Name): number {
 export function startOf(name: Name): number | undefined {
   const expiry = expiryOf(name)
   if (expiry?.uses == null) return expiry?.lastStart ?? 0
-  const { uses, uses: { list } } = expiry
+  const { uses } = expiry
+  const { list } = uses
   return list.length === 0 ? 0 : list[uses.shownFrom(momentOf(expiry.expire))]?.from
 }
 

@@ -73,7 +73,8 @@ export function dropAtOf(replica: Replica, expiry: Expiry): number {
 export function dropUses(replica: Replica, expiry: Expiry, count: number, max = Infinity): number {
   if (count === 0) return 0
   const { clock, clockSetback, lifetimes, sessions, writer } = replica
-  const [{ name }, { to }] = [expiry, (expiry.uses as Uses).list[count - 1] as Use]
+  const { name } = expiry
+  const { to } = (expiry.uses as Uses).list[count - 1] as Use
   const overAt = Math.min(overAtOf(replica, expiry, count - 1), clock())
   // A box without an expiry may be the quote of a later use.
   const dropped = name.someCells(max, (cell) => !outlasts(cell, to) && lifetimes.startOf(cell) < to)
