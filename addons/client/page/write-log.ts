@@ -19,7 +19,7 @@ export type State = { keys: string[]; numbers: Map<Write | Pending['sent'], Pend
  * What one save adds. `text` is null if there is nothing to add. Call `commit` when the part is on the
  * disk; it returns the state of the whole record.
  */
-export type Part = { key: string; text: string | null; state: State; commit(): State }
+export type Part = { key: string; text: string | null; state: State; commit: () => State }
 
 /** The last part's `wait` is that of all removals, so that a change of it does not rewrite them. */
 type StoredPart = { wait: SharedWait; writes: Record<number, Pending | null> }
