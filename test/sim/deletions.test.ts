@@ -31,6 +31,11 @@ for (const [when, history] of Object.entries(histories)) {
   })
 }
 
+test('brings no write of an ended use back when the next use began without an expiry', slow, (t) => {
+  t.deepEqual(faultsIn(knownSeeds(55, 70), histories['names expire and are used again']), [])
+  t.end()
+})
+
 testOnce('accepts a count that arrives twice when the peer that hides a restore has restarted', (t) => {
   t.deepEqual(restoredHistory(6766, { deletes: true }), [])
   t.end()

@@ -202,12 +202,9 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
   return message
 }
 
-/**
- * The expiry of a cell's name. A cell without an expiry gets the end of its use, or a peer that has
- * dropped that use would count it in the next.
- */
+/** The end of a cell's use. With the expiry of a later use, a peer could count the cell in that one. */
 function knownExpiry(kind: Kind, change: Change, expiry: Expiry): Expire {
-  if (expiry.uses === null || change.expire !== null || kind.startOf === undefined) return expiry.expire
+  if (expiry.uses === null || kind.startOf === undefined) return expiry.expire
   return endOfUse(change.name, kind.startOf(change.part, change.body))
 }
 
