@@ -676,3 +676,25 @@ for (const overMs of [10 * second, 70 * second]) {
     t.end()
   })
 }
+
+for (const kind of ['counter', 'set'] as const) {
+  test(`keeps a write without an expiry when an offline host brings a use of the ${kind} that is long over`, (t) => {
+    const net = new Net()
+    const [hub, other, away] = [net.start('hub'), net.start('other'), net.start('away')]
+    const write = (store: Store, n: number, expire?: number): unknown =>
+      kind === 'set' ? store.set('n').add(`${n}`, { expire }) : store.counter('n').increment(n, { expire })
+    const shown = (store: Store): number => [store[kind]('n').value].flat().reduce<number>((sum, n) => sum + Number(n), 0)
+    net.dial(away, hub)()
+    write(away, 100, away.now() + 20 * minute)
+    net.clock.run(2 * hour)
+    write(hub, 1)
+    write(other, 10, other.now() + 20 * minute)
+    net.dial(other, hub)
+    write(away, 1_000, away.now() + 20 * minute)
+    // The old use must reach the hub before the hub's write makes its holder drop it.
+    join(away.createStream({ onEnd() {} }), hub.createStream({ send: false, onEnd() {} }))
+    net.clock.run(5 * minute)
+    t.deepEqual([hub, other].map(shown), [1_011, 1_011])
+    t.end()
+  })
+}
