@@ -14,7 +14,7 @@ import { momentOf, type Expire } from './expire-time.js'
 import type { Expiry } from './name-expiry.js'
 import type { Name } from './names.js'
 
-/** `heardAt` is when a peer last sent one of its cells; 0 if none has since the start. */
+/** `heardAt` is when a peer last sent one of its cells, or first got its unsent ones; 0 if none has since the start. */
 export type Use = { from: number; to: number; heardAt: number }
 
 export class Uses {

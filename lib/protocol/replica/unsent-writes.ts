@@ -44,7 +44,11 @@ export class UnsentWrites {
       this.#storedAt = this.syncedAt
       writer?.keepOwner()
     }
-    for (const expiry of this.#kept) lifetimes.schedule(expiry, 0)
+    for (const expiry of this.#kept) {
+      // The peer stores no use that is over. Another host that returns now may still join it to the next one.
+      for (const use of expiry.uses?.list ?? []) use.heardAt = clock()
+      lifetimes.schedule(expiry, 0)
+    }
     this.#kept.clear()
   }
 

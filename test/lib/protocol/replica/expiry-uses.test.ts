@@ -698,3 +698,18 @@ for (const kind of ['counter', 'set'] as const) {
     t.end()
   })
 }
+
+test('keeps the unsent counts of an ended use when another edge, which has kept it alive, returns just afterwards', (t) => {
+  const net = new Net()
+  const [hub, ann, bob] = [net.start('hub'), net.start('ann'), net.start('bob')]
+  for (const edge of [ann, bob]) net.dial(edge, hub)()
+  net.count(ann, 100)
+  net.keepAlive(bob, 8)
+  net.count(ann, 1_000)
+  net.dial(ann, hub)
+  net.clock.run(10 * second)
+  net.dial(bob, hub)
+  net.clock.run(5 * minute)
+  t.deepEqual(valuesOf(hub, ann, bob), [1_108, 1_108, 1_108])
+  t.end()
+})
