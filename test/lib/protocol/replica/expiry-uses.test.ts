@@ -713,3 +713,19 @@ test('keeps the unsent counts of an ended use when another edge, which has kept 
   t.deepEqual(valuesOf(hub, ann, bob), [1_108, 1_108, 1_108])
   t.end()
 })
+
+test('neither blames the clocks nor waits when a peer drops an unsent count of a use that is over', async (t) => {
+  const net = new Net()
+  const [hub, edge, heard] = [net.start('hub'), net.start('edge'), [] as unknown[]]
+  edge.on('obstacle', ({ obstacle }) => heard.push(obstacle)).on('undelivered', () => heard.push('undelivered'))
+  net.dial(edge, hub)()
+  net.count(edge, 100, 2 * hour)
+  net.count(edge, 1_000)
+  net.dial(edge, hub)
+  const settled = edge.settled().then(() => 'settled')
+  net.clock.run(second)
+  t.equal(await Promise.race([settled, new Promise((resolve) => setImmediate(resolve, 'waiting'))]), 'settled')
+  net.stop(edge)
+  t.deepEqual([heard, valuesOf(hub)], [[], [1_000]])
+  t.end()
+})
