@@ -729,3 +729,29 @@ test('neither blames the clocks nor waits when a peer drops an unsent count of a
   t.deepEqual([heard, valuesOf(hub)], [[], [1_000]])
   t.end()
 })
+
+test('drops a large use that is over in linear time, if the set has an element without an expiry', (t) => {
+  const visitsFor = (count: number): number => {
+    const net = new Net()
+    const [hub, other, away] = [net.start('hub'), net.start('other'), net.start('away')]
+    const add = (store: Store, total: number): void => {
+      for (let i = 0; i < total; i += 1) store.set('n').add(`${store.host} ${i}`, { expire: store.now() + 20 * minute })
+    }
+    net.dial(away, hub)()
+    add(away, count)
+    net.clock.run(2 * hour)
+    add(hub, count)
+    other.set('n').add('lasting')
+    net.dial(other, hub)
+    away.set('n').add('new', { expire: away.now() + 20 * minute })
+    const visits = visitsOf(() => {
+      join(away.createStream({ onEnd() {} }), hub.createStream({ send: false, onEnd() {} }))
+      net.clock.run(second)
+    })
+    t.equal(hub.set('n').size, count + 2)
+    return visits
+  }
+  const ratio = visitsFor(800) / visitsFor(200)
+  t.ok(ratio < 6, `four times the elements take ${ratio.toFixed(1)} times the work`)
+  t.end()
+})
