@@ -157,7 +157,7 @@ export class KeptWrites {
 
   /** Adds a part to `base`, and deletes all else that this page owns. */
   async #store({ key, text, state, commit }: Part, base?: State): Promise<void> {
-    // Chromium walks over all recently deleted keys to delete a range, so each key is deleted by itself.
+    // Deleting a range is slow in Chromium after many recent deletions, so this deletes the keys one by one.
     const deleted = [...this.#states.flatMap((other) => other === base ? [] : other.keys), ...this.#discarded.splice(0)]
     const confirmed = this.#confirmed.splice(0)
     if (text === null && !this.#wasOpen) return
