@@ -16,7 +16,8 @@ function sortIn(pool: pg.Pool, schema: string): Sort {
   return {
     mode: 'plain',
     isStar: true,
-    arrivalMs: 2 * pollMs,
+    // An edge resends an old use once it hears that the other edge has kept it alive. Each way takes a poll.
+    arrivalMs: 3 * pollMs,
     startEdge: (start) => startRooms('plain', start),
     async startHub(start) {
       const query = (text: string, values?: unknown[]) => start.world.holdFor(pool.query(text, values))
