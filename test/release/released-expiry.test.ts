@@ -106,6 +106,11 @@ function valuesOf(store: Store): unknown[] {
   return ['a', 'b'].map((name) => [store.counter(name).value, store.set(name).value.toSorted(), store.register(name).value])
 }
 
+function expiresSoon(store: Store): boolean {
+  const handles = ['a', 'b'].flatMap((name) => [store.counter(name), store.set(name), store.register(name)])
+  return handles.some(({ expire }) => typeof expire === 'number' && expire < store.now() + 5 * second)
+}
+
 function filesIn(folder: string): Record<string, Buffer> {
   return Object.fromEntries(readdirSync(folder).map((name) => [name, readFileSync(join(folder, name))]))
 }
@@ -214,6 +219,8 @@ forEachRelease('expiring values in an upgrade', (project, version) => {
       }
       for (const host of fleet.hosts) {
         await chain.restart(host, host.product)
+        // A restart takes a second, in which no value may expire.
+        while ((await chain.at(host, expiresSoon)).includes(true)) await fleet.time.run(5 * second)
         before.push([seed, await chain.at(host, valuesOf)])
         await chain.restart(host, today)
         after.push([seed, await chain.at(host, valuesOf)])
