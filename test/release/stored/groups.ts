@@ -106,6 +106,27 @@ export const groups: Sample<Stored> = {
   check: (t, folder, stored) => goOn(t, folder, stored, () => today)
 }
 
+/** The folder of a pub that was started with `restored`, and still waits for the owner of its group. */
+export const restoredPub: Sample = {
+  name: 'restored-pub',
+  since: '0.20.0',
+  async write(project, folder) {
+    const old = await load<Package>(project, './groups', './pub')
+    const pub = await old.createPub({ host: 'pub', journal: `${folder}/pub` })
+    const ann = await old.createGroups({ folder: `${folder}/ann`, token: await pub.issueToken('ann') })
+    join(ann.createStream(), pub.createStream())
+    await ann.ready(await ann.create())
+    for (const host of [ann, pub]) await host.close()
+    await (await old.createPub({ host: 'pub', journal: `${folder}/pub`, restored: true })).close()
+    return null
+  },
+  async check(t, folder) {
+    const pub = await today.createPub({ host: 'pub', journal: `${folder}/pub` })
+    t.teardown(() => pub.close())
+    t.deepEqual((await pub.owners()).map(({ name, heldRooms }) => [name, heldRooms.length]), [['ann', 1]])
+  }
+}
+
 /** A pub that has no owners, and serves one group by its ticket. */
 async function listingPub(ticket: string): Promise<pubs.Pub> {
   const room = await roomOf(ticket)

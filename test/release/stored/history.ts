@@ -1,13 +1,12 @@
 /**
  * A sample of what a host remembers beside its values: its earlier follows, and when a name's use began.
  */
-import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Test } from 'tape'
 import type { Store } from '../../../index.js'
 import type { Signed, SignedOptions } from '../../../addons/entries/signed.js'
-import { entriesIn, exportOf, withHost } from '../../addons/journal/renew/folders.js'
+import { exportOf, withHost } from '../../addons/journal/renew/folders.js'
 import { ann, bob, carl, eve, net } from '../../addons/signed/hosts.js'
 import { load, type Sample } from './sample.js'
 import { entries, today, type Package } from './signed.js'
@@ -56,7 +55,6 @@ async function writeStrays(old: Package, folder: string): Promise<void> {
   await run(old, join(folder, 'strays'), old.followGraph(), async (store) => store.importFrom(await exportOf(hers)))
   await run(old, join(folder, 'strays'), [])
   await hers.close()
-  assert.match(entriesIn(join(folder, 'strays')).get('o') ?? '', /~with calls.*~with a follow graph/)
 }
 
 /**

@@ -2,6 +2,7 @@
  * Samples of the names and values in which records and presence are stored.
  */
 import { join } from 'node:path'
+import { z } from 'zod'
 import * as main from '../../../index.js'
 import * as files from '../../../addons/entries/journal.js'
 import * as lists from '../../../addons/entries/records.js'
@@ -76,5 +77,35 @@ export const records: Sample<Shown[]> = {
       t.deepEqual([laptop.online.value.length, laptop.online.value], isYearsLater ? [0, []] : [1, online], `${sort}: who is here`)
       await Promise.all([phone.store.close(), laptop.store.close()])
     }
+  }
+}
+
+async function openIssues(from: Package, keys: Keys, follow: string[], folder?: string) {
+  const journal = folder === undefined ? undefined : await from.openJournal(folder)
+  const store = from.createStore({ net: 'issues', signed: await from.signed({ keys, follow }), journal })
+  const Issue = from.withEditors(z.object({ assignee: z.string(), open: z.boolean() }), { open: 'assignee' })
+  return { store, issues: from.signedRecords(store, 'issue/', Issue) }
+}
+
+/** The journal of an author, whose row an editor has changed. */
+export const editors: Sample<{ keys: Keys; editor: string }> = {
+  name: 'editors',
+  since: '0.20.0',
+  async write(project, folder) {
+    const old = await load<Package>(project, ...entries)
+    const [keys, editorKeys] = [await old.createKeys(), await old.createKeys()]
+    const [author, editor] = [await openIssues(old, keys, [editorKeys.id], folder), await openIssues(old, editorKeys, [keys.id])]
+    old.link(author.store, editor.store)
+    const id = author.issues.insert({ assignee: editorKeys.id, open: true })
+    await author.store.settled()
+    editor.issues.update(id, { open: false })
+    await editor.store.settled()
+    await Promise.all([author.store.close(), editor.store.close()])
+    return { keys, editor: editorKeys.id }
+  },
+  async check(t, folder, { keys, editor }) {
+    const { store, issues } = await openIssues(today, keys, [editor], folder)
+    t.deepEqual(issues.value.map(({ open, $editedBy }) => [open, $editedBy.open]), [[false, editor]])
+    await store.close()
   }
 }

@@ -84,3 +84,27 @@ export const followGraph: Sample = {
   write: async (project, folder) => writeGraph(await load(project, ...entries), folder),
   check: async (t, folder) => t.deepEqual(await readGraph(today, folder), writtenGraph)
 }
+
+/** The journal of a device that has frozen Carl's key. */
+export const frozenKey: Sample = {
+  name: 'frozen-key',
+  since: '0.20.0',
+  async write(project, folder) {
+    const old = await load<Package>(project, ...entries)
+    const { graph, store } = await openGraph(old, await old.openJournal(folder))
+    graph.follow(carl.id)
+    const his = old.createStore({ signed: await old.signed({ keys: carl.keys, follow: [] }), net })
+    his.register(`${carl.id}/name`).write('Carl')
+    old.link(store, his)
+    await eventually(() => store.register(`${carl.id}/name`).value === 'Carl')
+    await his.close()
+    graph.block(carl.id, { keep: true })
+    await store.close()
+    return null
+  },
+  async check(t, folder) {
+    const { graph, store } = await openGraph(today, await today.openJournal(folder))
+    t.deepEqual([graph.value.get(carl.id), store.register(`${carl.id}/name`).value], [-1, 'Carl'], 'blocked, and still shown')
+    await store.close()
+  }
+}

@@ -1,6 +1,6 @@
 /**
- * Samples of each data type in journals, exports and renewals, and of what a relay or a clients'
- * server stores for others.
+ * Samples of each data type in journals, exports and renewals, and of what a relay, a clients'
+ * server or a member of a mesh stores about others.
  */
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import * as main from '../../../index.js'
 import type * as clients from '../../../addons/entries/client.js'
 import * as files from '../../../addons/entries/journal.js'
 import * as kinds from '../../../addons/entries/kinds.js'
-import type * as nodes from '../../../addons/entries/node.js'
+import * as nodes from '../../../addons/entries/node.js'
 import { exportOf, filesOf, placeOf, withHost } from '../../addons/journal/renew/folders.js'
 import { program } from '../../support/built.js'
 import { eventually } from '../../support/deadline.js'
@@ -185,5 +185,29 @@ export const visits: Sample = {
   },
   async check(t, folder) {
     t.equal(await withHost(folder, {}, (store) => store.counter('n').increment().value), 4)
+  }
+}
+
+/** The journal of a member of a mesh, which lists the other member. */
+export const members: Sample = {
+  name: 'members',
+  since: '0.20.0',
+  async write(project, folder) {
+    const { createNode } = await project.load<typeof nodes>('./node')
+    const alpha = createNode({ host: 'alpha', listen: 'tcp://127.0.0.1:0', mesh: true, expect: 'all', journal: folder })
+    await alpha.ready()
+    const beta = createNode({ host: 'beta', listen: 'tcp://127.0.0.1:0', connect: alpha.info() ?? '', mesh: true, expect: 'all' })
+    await beta.ready()
+    beta.store.counter('n').increment()
+    await beta.store.settled()
+    await alpha.close()
+    await beta.close()
+    return null
+  },
+  async check(t, folder) {
+    const alpha = nodes.createNode({ host: 'alpha', listen: 'tcp://127.0.0.1:0', mesh: true, expect: 'all', journal: folder })
+    await eventually(() => alpha.info() != null)
+    t.deepEqual(alpha.store.counter('n').read(), { coherent: false, value: 1 }, 'it waits for the other member')
+    await alpha.close()
   }
 }
