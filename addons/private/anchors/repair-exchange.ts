@@ -49,7 +49,8 @@ export class RepairExchange {
       last: () => (session.sender.isServed ? superseded.next() : null)
     }
     session.auditBy(Object.defineProperties(audit, {
-      doubt: { get: () => (this.#differs ? 'differs' : null) },
+      // An exchange that no anchor has asked for may still bring the old cells of a name, so `ready` waits for it too.
+      doubt: { get: () => (this.#differs ? 'differs' : this.isUnderWay ? 'unclaimed' : null) },
       nextAt: { get: () => (this.#hasRequests || superseded.isDue ? -Infinity : Infinity) }
     }))
   }
@@ -97,6 +98,7 @@ export class RepairExchange {
     this.#scope = null
     // A pub that lacked a change has forgotten all claims about its author.
     for (const author of log.everyAuthor()) if (author.series.size > 0) ackSender.restate(author)
+    this.session.checkSync()
     return scope
   }
 
