@@ -2,7 +2,8 @@
  * Tests that a group's member, which was away while others kept values alive, has them whole at `ready()`.
  */
 import test from 'tape'
-import type { Store } from '../../index.js'
+import { createStore, link, type Store } from '../../index.js'
+import { createSecret, openGroup, pubOptions } from '../../addons/entries/private.js'
 import { slow } from '../support/slow.js'
 import { Fleet, type Host } from './expiry/fleet.js'
 import { sorts, today } from './expiry/hosts.js'
@@ -50,3 +51,28 @@ for (const [what, { writesEarly, notes }] of Object.entries(absences)) {
     for (const host of fleet.hosts) await fleet.leave(host, 'stops')
   })
 }
+
+// In simulated time, the checksums of a large catch-up are counted before `ready()` can resolve.
+test('shows no reset counts at ready() while a member still counts the checksums of a large catch-up', slow, async (t) => {
+  const group = await openGroup(await createSecret())
+  let aheadMs = 0
+  const now = (): number => Date.now() + aheadMs
+  await using pub = createStore({ host: 'pub', net: group.room, ...pubOptions(group.ticket), now })
+  await using ann = createStore({ host: 'ann', group, now })
+  await using bob = createStore({ host: 'bob', group, now })
+  ann.counter('calls').increment(100, { expire: now() + 20 * minute })
+  ann.counter('calls').reset()
+  for (let i = 0; i < 20_000; i += 1) ann.register(`notes/${i}`).write(i)
+  link(ann, pub)
+  for (let i = 0; i < 6; i += 1) {
+    await ann.settled()
+    aheadMs += 12 * minute
+    ann.counter('calls').increment(1, { expire: now() + 20 * minute })
+  }
+  await ann.close()
+
+  bob.counter('starts').increment()
+  link(bob, pub)
+  await bob.ready()
+  t.equal(bob.counter('calls').value, 6)
+})

@@ -184,6 +184,7 @@ export class Anchors {
     // A name may have been extended after this host dropped it, although no anchor can show that.
     const hasCompared = found.alike.some(({ ladder }) => ladder !== null) || estimate?.hasLadder === true
     if (!hasCompared && !link.exchange.isUnderWay) link.exchange.begin('arrived')
+    link.exchange.noteCompared()
   }
 
   #repairBy(estimate: Estimate, link: Link, found: AnchorComparison): void {

@@ -27,6 +27,8 @@ export class RepairExchange {
   /** The end of the log when the session began. */
   readonly #beganAt: number
   #differs = false
+  /** Whether the session is in sync, and its first comparison has not ended. */
+  #isComparing = false
   /** The residues of the last look for which all changes have been exchanged. */
   #tried = new Set<number>()
   #hasTriedExpiring = false
@@ -44,13 +46,15 @@ export class RepairExchange {
       features: [gaugeFeature],
       findsHoles: true,
       greet: onGreet,
-      begin: onSync,
+      begin: () => {
+        this.#isComparing = true
+        onSync()
+      },
       next: () => this.#nextRequest() ?? superseded.next(),
       last: () => (session.sender.isServed ? superseded.next() : null)
     }
     session.auditBy(Object.defineProperties(audit, {
-      // An exchange that no anchor has asked for may still bring the old cells of a name, so `ready` waits for it too.
-      doubt: { get: () => (this.#differs ? 'differs' : this.isUnderWay ? 'unclaimed' : null) },
+      doubt: { get: () => (this.#differs ? 'differs' : this.#mayBringMore ? 'unclaimed' : null) },
       nextAt: { get: () => (this.#hasRequests || superseded.isDue ? -Infinity : Infinity) }
     }))
   }
@@ -65,6 +69,12 @@ export class RepairExchange {
     if (!this.#differs) this.#hasTriedExpiring = false
     else if (!this.isUnderWay && differences.some(({ residue }) => !this.#tried.has(residue))) this.#repair(differences)
     if (differed || this.#differs) this.session.checkSync()
+  }
+
+  /** Call when the comparison that `onSync` has started is over. */
+  noteCompared(): void {
+    this.#isComparing = false
+    if (this.session.state === 'open') this.session.checkSync()
   }
 
   /** Call when anchors have matched, so that the same difference would be a new one. */
@@ -100,6 +110,11 @@ export class RepairExchange {
     for (const author of log.everyAuthor()) if (author.series.size > 0) ackSender.restate(author)
     this.session.checkSync()
     return scope
+  }
+
+  /** The old cells of a name may still come, although no anchor differs. So `ready` must wait. */
+  get #mayBringMore(): boolean {
+    return this.session.receives && (this.#isComparing || this.isUnderWay)
   }
 
   get #hasRequests(): boolean {
