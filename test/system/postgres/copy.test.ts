@@ -6,8 +6,9 @@ import { join } from 'node:path'
 import test, { type Test } from 'tape'
 import { copyFromPostgres, copyToPostgres, roomsInPostgres, type PostgresStorage } from '../../../addons/entries/postgres.js'
 import { rejection } from '../../addons/rooms/hand.js'
+import { isAtLeast } from '../../release/stored/sample.js'
 import { lack } from '../../support/lack.js'
-import { openRelease, type Project } from '../../support/released.js'
+import { openRelease, releasedVersion, type Project } from '../../support/released.js'
 import { scratchFolder } from '../../support/scratch.js'
 import { dumpsOf, restoreFolder, type Folder } from '../dumps/dumps.js'
 import { sharedCluster, skip } from './cluster.js'
@@ -67,7 +68,8 @@ for (const [version, rooms] of dumpsOf<Folder>('folder-rooms')) {
       t.notOk(existsSync(join(back, 'rooms')), 'no host finds a part of the rooms')
       t.equal(await copyFromPostgres(storage, back), 5)
       t.deepEqual(await dump(), stored)
-      const third = await start(await load(release.project as Project), 'pub', back)
+      // A release cannot read all that a later version has written.
+      const third = await start(isAtLeast(releasedVersion, version) ? await load(release.project as Project) : today, 'pub', back)
       t.deepEqual(third.names().sort(), [...names, 'empty', 'own'].sort())
       t.deepEqual([await visit(third, 'cid'), await countOwn(third)], [after('ann', 'bob'), 3])
       await third.close()
