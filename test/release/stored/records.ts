@@ -80,7 +80,7 @@ export const records: Sample<Shown[]> = {
   }
 }
 
-async function openIssues(from: Package, keys: Keys, follow: string[], folder?: string) {
+async function openIssues(from: Package, keys: Keys, follow: Keys['id'][], folder?: string) {
   const journal = folder === undefined ? undefined : await from.openJournal(folder)
   const store = from.createStore({ net: 'issues', signed: await from.signed({ keys, follow }), journal })
   const Issue = from.withEditors(z.object({ assignee: z.string(), open: z.boolean() }), { open: 'assignee' })
@@ -88,7 +88,7 @@ async function openIssues(from: Package, keys: Keys, follow: string[], folder?: 
 }
 
 /** The journal of an author, whose row an editor has changed. */
-export const editors: Sample<{ keys: Keys; editor: string }> = {
+export const editors: Sample<{ keys: Keys; editor: Keys['id'] }> = {
   name: 'editors',
   since: '0.20.0',
   async write(project, folder) {
