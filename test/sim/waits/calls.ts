@@ -139,11 +139,10 @@ export class SettledCall extends Call {
     if (writes.length === 0) return faults
     const least = peers === 'connected' ? 0 : peers === 'all' ? 1 : peers
     if (new Set(named).size < least) faults.push(`resolves with only [${named.join()}]`)
-    // A closing host stops waiting for a peer that had the writes when it left, and does not name that peer.
-    const hadLeftWithWrites = (name: string): boolean =>
-      host.isClosed && host.ends.some((end) => end.peer === name && !end.isOpen && hasWrites(end))
-    const unnamed = this.#needed().filter((name) => host.deliversTo(name) && !named.includes(name) && !hadLeftWithWrites(name))
-    return [...faults, ...unnamed.map((name) => `resolves without ${name}`)]
+    return [
+      ...faults,
+      ...this.#needed().filter((name) => host.deliversTo(name) && !named.includes(name)).map((name) => `resolves without ${name}`)
+    ]
   }
 
   get isDue(): boolean {
