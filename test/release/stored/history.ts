@@ -1,12 +1,13 @@
 /**
  * A sample of what a host remembers beside its values: its earlier follows, and when a name's use began.
  */
+import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Test } from 'tape'
 import type { Store } from '../../../index.js'
 import type { Signed, SignedOptions } from '../../../addons/entries/signed.js'
-import { exportOf, withHost } from '../../addons/journal/renew/folders.js'
+import { entriesIn, exportOf, withHost } from '../../addons/journal/renew/folders.js'
 import { ann, bob, carl, eve, net } from '../../addons/signed/hosts.js'
 import { load, type Sample } from './sample.js'
 import { entries, today, type Package } from './signed.js'
@@ -99,9 +100,11 @@ function checkExtended(t: Test, folder: string): Promise<void> {
 export const history: Sample = {
   name: 'history',
   since: '0.19.0',
-  async write(project, folder) {
+  async write(project, folder, version) {
     const old = await load<Package>(project, ...entries)
     for (const write of [writeCalls, writeStrays, writeExtended]) await write(old, folder)
+    // Only that release writes these marks, so its sample must have them.
+    if (version === '0.19.0') assert.match(entriesIn(join(folder, 'strays')).get('o') ?? '', /~with calls.*~with a follow graph/)
     return null
   },
   async check(t, folder) {
