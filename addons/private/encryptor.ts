@@ -6,7 +6,8 @@
  */
 import { asAscii, askForAscii, isPacked, unpack } from '../../lib/protocol/wire/ascii-escape.js'
 import type { Limits } from '../../lib/base/limits.js'
-import { readQuoted, startIn } from '../../lib/protocol/kinds/counter-markers.js'
+import { readQuoted } from '../../lib/protocol/kinds/counter-markers.js'
+import { startIn } from '../../lib/protocol/log/tags.js'
 import { eventKind } from '../../lib/protocol/kinds/event.js'
 import { unmarked } from '../../lib/protocol/log/marker-names.js'
 import type { Ask, Bye, Changes, Forget, Frame, Have, Hello, KeyProof, Message, Ping } from '../../lib/protocol/wire/message.js'
@@ -119,8 +120,8 @@ export class Encryptor {
 }
 
 /** The start of the use that a change tells, from its wire form; 0 if it tells none. */
-function startOf([kind, , part, body]: Content): number {
-  if (kind === 'set') return (body as number[])[part === '' ? 3 : 2] ?? 0
+function startOf([kind, , part]: Content): number {
+  if (kind === 'set') return startIn(part)
   return unmarked(kind).startsWith('counter') ? startIn(readQuoted(part).part) : 0
 }
 

@@ -35,8 +35,8 @@ export class SupersededBoxes {
   /** Call before a superseded change is dropped. */
   add(change: Change): void {
     if (this.#isPointless || this.mayReturn() || this.#waiting.size === waitingMax) return
-    const { author, seq, part, body, name: { kind, text } } = change
-    this.#waiting.add({ author, seq, part, kind, text, start: this.session.replica.kind(kind).startOf?.(part, body) ?? 0 })
+    const { author, seq, part, name: { kind, text } } = change
+    this.#waiting.add({ author, seq, part, kind, text, start: this.session.replica.kind(kind).startOf?.(part) ?? 0 })
     this.#hasNews = true
   }
 

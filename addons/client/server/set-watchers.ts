@@ -4,6 +4,7 @@
  * A clear, a compaction or an expiry concerns many elements at once. The set is then sent again.
  */
 import type { Store } from '../../../lib/host/store/store.js'
+import { elementOf, isClearPart } from '../../../lib/protocol/kinds/set-body.js'
 import { clearPart, type SetKind } from '../../../lib/protocol/kinds/set.js'
 import type { Name } from '../../../lib/protocol/log/names.js'
 import type { Feed, RowReader } from './subscription.js'
@@ -45,11 +46,11 @@ export class SetWatchers {
     if (watched === undefined) return false
     const [name, changes = { added: new Set<string>(), removed: new Set<string>() }] = [this.#live(text), this.#changes.get(text)]
     // An expired set is sent whole: `extend` revives all its elements, and an add starts it from empty.
-    const isByElement = changes !== null && part !== clearPart && name !== undefined && watched.isLive
+    const isByElement = changes !== null && !isClearPart(part) && name !== undefined && watched.isLive
     watched.isLive = name !== undefined
     this.#changes.set(text, isByElement ? changes : null)
     if (!isByElement) return true
-    const element = part.slice(1)
+    const element = elementOf(part)
     if ((this.store.replica.kind('set') as SetKind).has(name, element)) changes.added.add(element)
     else {
       changes.added.delete(element)

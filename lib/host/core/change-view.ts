@@ -40,7 +40,7 @@ export function viewOf(replica: Replica, { author, seq, name, part, expire, body
     seq,
     kind: name.kind,
     name: name.text,
-    part,
+    part: name.placeOf(part),
     expire: shownExpire(expire),
     body: given
   }

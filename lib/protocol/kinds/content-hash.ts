@@ -12,6 +12,7 @@ import { latest } from '../log/expire-time.js'
 import type { Expire } from '../log/expire-time.js'
 import { aboveOf, hashFrom, scrambled } from '../log/hash-lanes.js'
 import { byBytes, bytesOf } from '../../base/utf8.js'
+import { placeOf } from '../log/tags.js'
 import type { Kind } from './kind.js'
 
 const emptyHash = 0x6e756c6c
@@ -50,7 +51,7 @@ const hashOfNone = /* @__PURE__ */ hashOf({})
 /** The hash of a cell's content. */
 export function hashSaid(kind: Kind, { body, part, expire }: Change): number {
   // A fast path for the most common cell of a set, which only adds.
-  const isAdd = typeof body === 'number' && part !== '' && kind.kind === 'set'
+  const isAdd = typeof body === 'number' && kind.kind === 'set' && placeOf(part) !== ''
   const hash = isAdd ? hashOfPair(hashOfNumber(body), hashOfNone) : hashOf(kind.encode(body, part))
   return expire === null ? hash : combine(hash, hashOfNumber(expire))
 }

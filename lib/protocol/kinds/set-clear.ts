@@ -7,14 +7,15 @@
 import { bytesOf } from '../../base/utf8.js'
 import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
-import { momentOf } from '../log/expire-time.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
-import { oldestStartOf, startOf } from '../log/uses.js'
+import { startIn } from '../log/tags.js'
+import { endedAt, outlasts } from '../log/uses.js'
 import {
   addedOf,
   byAuthor,
   clearPart,
+  isClearPart,
   keep,
   nothing,
   raise,
@@ -23,7 +24,6 @@ import {
   removedOf,
   seenOf,
   singleAddsOf,
-  startIn,
   visit
 } from './set-body.js'
 import type { Seen, Upto } from './set-body.js'
@@ -34,8 +34,10 @@ import { clearedIn, removedBy } from './set-removal-lookup.js'
 export type Holding = {
   /** Returns the seq up to which it has received all changes of an author. */
   have: (author: string) => Seq
-  /** The start of the oldest use of which it has dropped nothing (log/uses.ts). */
-  since: number
+  /** The start of the use that it shows (log/uses.ts). */
+  start: number
+  /** Returns the part at which it writes a place. `canReplace` may forbid to overwrite a cell, if that has a tag. */
+  partAt: (place: string, canReplace?: (cell: Change) => boolean) => string
 }
 
 /** A clear includes others' clears up to this many authors. A small `removedBytesMax` lowers it. */
@@ -53,7 +55,7 @@ const bytesPerIncluded = 256
 export function outlineOf(name: Name, have: (author: string) => Seq = () => Infinity): Change[] {
   const uptos = new Map<Author, Seq>()
   return name.someCells(Infinity, ({ author, part, body }) => {
-    if (part === clearPart) return true
+    if (isClearPart(part)) return true
     const upto = uptos.get(author)
     if (upto === undefined) uptos.set(author, have(author.id))
     return upto === undefined || body instanceof Removal || addedOf(body) > upto
@@ -68,26 +70,26 @@ export function clearOf(
   name: Name,
   outline: readonly Change[],
   own: Author,
-  { have, since }: Holding,
+  { have, start }: Holding,
   adds: Seen[],
   bytesMax: number
 ): unknown {
-  const [removed, from] = [new Map<string, Seq>(), fromOf(name, since)]
+  const [removed, from] = [new Map<string, Seq>(), fromOf(name, start)]
   // A clear with a later `from` does not list the older adds that stay, and this host may still lack some.
-  const cells = outline.filter(({ author, body }) => author === own || reachOf(body).from <= from)
-  const cleared = removedBy(cells.filter(({ part }) => part === clearPart))
+  const cells = outline.filter(({ body }) => reachOf(body).from <= from)
+  const cleared = removedBy(cells.filter(({ part }) => isClearPart(part)))
   // A new host knows past authors only from the clears.
   const upto = (id: string): Seq => Math.max(have(id), cleared.uptoOf(id))
   const include = ({ author, part, body }: Change): void => {
     raise(removed, author.id, upto(author.id))
-    for (const [id, seq] of removedOf(body)) raise(removed, id, part === clearPart ? Math.max(seq, upto(id)) : upto(id))
+    for (const [id, seq] of removedOf(body)) raise(removed, id, isClearPart(part) ? Math.max(seq, upto(id)) : upto(id))
     for (const add of singleAddsOf(body)) adds.push(add)
   }
-  const isOptional = ({ author, part }: Change): boolean => part === clearPart && author !== own
+  const isOptional = ({ author, part }: Change): boolean => isClearPart(part) && author !== own
   for (const cell of cells) if (!isOptional(cell)) include(cell)
   const namedMax = Math.max(removed.size + 1, Math.min(includedMax, bytesMax / bytesPerIncluded))
   for (const cell of cells) if (isOptional(cell) && staysWithin(namedMax, removed, cell)) include(cell)
-  return keep(0, removed, above(removed, adds), startOf(name) ?? 0, new Reach(from, nothing))
+  return keep(0, removed, above(removed, adds), new Reach(from, nothing))
 }
 
 /** Whether `removed` has at most `max` authors once it includes a clear. */
@@ -102,11 +104,11 @@ function staysWithin(max: number, removed: Upto, { author, body }: Change): bool
   return size <= max
 }
 
-/** By author, the seqs of the adds that pass a test. `test` gets every cell. */
-export function addsWhere(name: Name, test: (cell: Change) => boolean): Map<string, Seq[]> {
+/** By author, the seqs of the adds that pass a test. `test` gets every cell that outlasts `from`. */
+export function addsWhere(name: Name, from: number, test: (cell: Change) => boolean): Map<string, Seq[]> {
   const adds = new Map<string, Seq[]>()
   visit(name, (cell) => {
-    if (!test(cell)) return
+    if (!outlasts(cell, from) || !test(cell)) return
     const seqs = adds.get(cell.author.id)
     if (seqs === undefined) adds.set(cell.author.id, [addedOf(cell.body)])
     else seqs.push(addedOf(cell.body))
@@ -135,15 +137,12 @@ export function sparing(
     for (const seq of seqs) if (seq > complete && !cleared.has(id, seq) && deadSeqs.get(id)?.has(seq) !== true) spare(id, seq)
   }
   const spared = new Map([...lists].filter(([, seqs]) => seqs.length > 0).map(([id, seqs]) => [id, rising(seqs)]))
-  return keep(0, removed, seenOf(clear), startIn(clear), new Reach(reachOf(clear).from, spared))
+  return keep(0, removed, seenOf(clear), new Reach(reachOf(clear).from, spared))
 }
 
-/** A time after which each add of the uses from `since` on expires, and no add of an earlier use. */
-function fromOf(name: Name, since: number): number {
-  if (since === 0 || since > oldestStartOf(name)) return since
-  let from = since
-  visit(name, ({ body, expire }) => from = Math.min(from, startIn(body), momentOf(expire) - 1))
-  return from
+/** The `from` of a clear in the use that began at `start`. It is 0 if that use shows a cell without a start. */
+export function fromOf(name: Name, start: number): number {
+  return start > 0 && endedAt(name) === 0 && name.someCells(1, ({ part }) => startIn(part) === 0).length > 0 ? 0 : start
 }
 
 /** The `earlier` clear of an author, with as much of `wanted` as fits into `spareBytes` more. */
@@ -165,13 +164,13 @@ export function shortened(wanted: unknown, earlier: unknown, spareBytes: number)
     else spared.delete(id)
   }
   const from = Math.max(reachOf(earlier).from, reachOf(wanted).from)
-  return keep(0, removed, seenOf(earlier), startIn(wanted), new Reach(from, spared))
+  return keep(0, removed, seenOf(earlier), new Reach(from, spared))
 }
 
 /** The bytes that an author's entries take in a clear. */
 function bytesOfAuthor(id: string, upto: Seq | undefined, spared: readonly Seq[] = []): number {
   const key = bytesOf(JSON.stringify(id)) + ':,'.length
-  const seqs = spared.length === 0 ? 0 : key + packSeqs(spared).length + '""'.length + ',0,0,{}'.length
+  const seqs = spared.length === 0 ? 0 : key + packSeqs(spared).length + '""'.length + ',0,{}'.length
   return upto === undefined ? 0 : key + String(upto).length + seqs
 }
 

@@ -7,30 +7,30 @@ import type { Author } from '../log/author.js'
 import type { Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
-import { clearPart, raise, removedOf, supersededUpto, type Seen } from './set-body.js'
-import { addsWhere, clearOf, outlineOf, sparing, type Holding } from './set-clear.js'
+import { isClearPart, raise, removedOf, supersededUpto, type Seen } from './set-body.js'
+import { addsWhere, clearOf, fromOf, outlineOf, sparing, type Holding } from './set-clear.js'
 import { covers, liveAddTest, type SetKind } from './set.js'
 
 export class SetCompaction {
   constructor(readonly kind: SetKind) {}
 
   /**
-   * The body for compacting a set: a clear that spares every live add, also those of an ended use, which
-   * peers may have kept alive.
+   * The body for compacting a set: a clear that spares every live add.
    *
    * It cannot just name the removed adds. A peer that was away may hold an earlier add of the same element
    * by the same author, which this host has never seen.
    *
    * Unless `isWhole`, the clear ends below each author's oldest live add, and so needs no list.
    */
-  sweep(name: Name, { have, since }: Holding, own: Author, isWhole = true): unknown {
+  sweep(name: Name, holding: Holding, own: Author, isWhole = true): unknown {
+    const { have, start } = holding
     const outline = outlineOf(name)
-    const isLiveAdd = liveAddTest(name, outline, 0)
+    const isLiveAdd = liveAddTest(name, outline)
     // By author, the highest seq that must go. Live adds above it need not be listed.
     const [highest, dead] = [new Map<string, Seq>(), [] as Seen[]]
-    const live = addsWhere(name, (cell) => {
+    const live = addsWhere(name, fromOf(name, start), (cell) => {
       const { author: { id }, part, body } = cell
-      if (part === clearPart) return false
+      if (isClearPart(part)) return false
       for (const add of removedOf(body)) dead.push(add)
       const isLive = isLiveAdd(cell)
       if (!isLive) raise(highest, id, supersededUpto(cell))
@@ -40,8 +40,8 @@ export class SetCompaction {
     for (const [id, seqs] of isWhole ? [] : live)
       highest.set(id, seqs.reduce((upto, seq) => Math.min(upto, seq - 1), highest.get(id) ?? 0))
     const upto = (id: string): Seq => Math.min(have(id), highest.get(id) ?? 0)
-    const clear = clearOf(name, outline, own, { have: upto, since }, [], this.kind.limits.removedBytesMax)
-    return this.kind.fitted(sparing(clear, name, have, live, dead), name, own)
+    const clear = clearOf(name, outline, own, { ...holding, have: upto }, [], this.kind.limits.removedBytesMax)
+    return this.kind.fitted(sparing(clear, name, have, live, dead), name, holding, own)
   }
 
   /** Whether a clear would replace so many cells. */

@@ -10,7 +10,9 @@ export class Reach {
   readonly packed: Readonly<Record<string, string>>
 
   constructor(
-    /** The clear removes no add that had expired by this time. Its writer may have dropped those, while a peer keeps them alive. */
+    /**
+     * The clear's start, or 0. It removes no add that had expired by this time, because a peer may have kept that alive.
+     */
     readonly from: number,
     /** By author, the rising seqs of the adds that stay. No list is empty. */
     readonly spared: ReadonlyMap<string, readonly Seq[]>

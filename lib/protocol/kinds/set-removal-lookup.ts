@@ -10,6 +10,7 @@ import {
   addedOf,
   byAuthor,
   clearPart,
+  isClearPart,
   reachOf,
   Removal,
   removedOf,
@@ -132,6 +133,6 @@ class MergedClears extends MergedRemovals implements Tracker {
   }
 
   change({ part }: Change, before: unknown, after: unknown): void {
-    if (part === clearPart) this.replace(before, after)
+    if (isClearPart(part)) this.replace(before, after)
   }
 }

@@ -1,10 +1,11 @@
 /**
- * Finds the cells of one name by part and author. Only a name with many cells has such an index,
- * for example a set, which has one part for each element.
+ * Finds the cells of one name by place (`Name.placeOf`) and author. Only a name with many cells has such an index,
+ * for example a set, which has one place for each element.
  */
 import type { Author } from './author.js'
 import type { Cell, Cells } from './cells.js'
 import type { Change } from './change.js'
+import { placeOf } from './tags.js'
 
 /** Keeps something up to date that follows from the cells of one name. See `Name.tracker`. */
 export interface Tracker {
@@ -16,46 +17,47 @@ export interface Tracker {
 
 export class CellIndex {
   size = 0
-  /** The result of `Name.summary`; undefined once a cell at the empty part has changed. */
+  /** The result of `Name.summary`; undefined once a cell at the empty place has changed. */
   private summary: unknown = undefined
   /** The trackers by key; null until a read needs one. */
   private trackers: Map<string, Tracker> | null = null
-  /**
-   * For each part: the row of its cell, or a map from author to row if several authors wrote it.
-   */
-  private readonly byPart = new Map<string, number | Map<Author, number>>()
-  private readonly cells: Cells
+  /** For each place: the row of its cell, or the rows by `keyOf` if it has several. */
+  private readonly byPlace = new Map<string, number | Map<Author | string, number>>()
 
-  constructor(cells: Cells) {
-    this.cells = cells
-  }
+  constructor(private readonly cells: Cells, private readonly isSet: boolean) {}
 
   find(author: Author, part: string): Cell | undefined {
-    const entry = this.byPart.get(part)
-    const row = typeof entry === 'object' ? entry.get(author) : entry
+    const place = this.placeOf(part)
+    const entry = this.byPlace.get(place)
+    const row = typeof entry === 'object' ? entry.get(keyOf(author, part, place)) : entry
     const cell = row === undefined ? undefined : this.cells.at(row)
-    return cell?.author === author ? cell : undefined
+    return cell?.author === author && (!this.isSet || cell.part === part) ? cell : undefined
   }
 
   add({ author, part, row }: Cell): void {
-    const cells = this.cells
-    const entry = this.byPart.get(part)
+    const place = this.placeOf(part)
+    let entry = this.byPlace.get(place)
     this.size += 1
-    if (typeof entry === 'object') entry.set(author, row)
-    else this.byPart.set(part, entry === undefined ? row : new Map([[cells.at(entry).author, entry], [author, row]]))
+    if (entry === undefined) return void this.byPlace.set(place, row)
+    if (typeof entry === 'number') {
+      const first = this.cells.at(entry)
+      this.byPlace.set(place, entry = new Map([[keyOf(first.author, first.part, place), entry]]))
+    }
+    entry.set(keyOf(author, part, place), row)
   }
 
   remove({ author, part }: Cell): void {
-    const entry = this.byPart.get(part)
+    const place = this.placeOf(part)
+    const entry = this.byPlace.get(place)
     this.size -= 1
     if (this.size === 0) this.trackers = null
-    if (typeof entry === 'object' && entry.size > 1) entry.delete(author)
-    else this.byPart.delete(part)
+    if (typeof entry === 'object' && entry.size > 1) entry.delete(keyOf(author, part, place))
+    else this.byPlace.delete(place)
   }
 
   /** See `Tracker.change`. */
   change(cell: Change, before: unknown, after: unknown): void {
-    if (cell.part === '') this.summary = undefined
+    if (this.placeOf(cell.part) === '') this.summary = undefined
     if (this.trackers !== null) { for (const tracker of this.trackers.values()) tracker.change(cell, before, after) }
   }
 
@@ -75,7 +77,7 @@ export class CellIndex {
   }
 
   sizeAt(part: string): number {
-    const entry = this.byPart.get(part)
+    const entry = this.byPlace.get(this.placeOf(part))
     return typeof entry === 'object' ? entry.size : entry === undefined ? 0 : 1
   }
 
@@ -86,7 +88,7 @@ export class CellIndex {
       const cell = this.cells.at(row)
       if (test(cell)) found.push(cell)
     }
-    for (const entry of this.byPart.values()) {
+    for (const entry of this.byPlace.values()) {
       if (typeof entry === 'number') take(entry)
       else for (const row of entry.values()) take(row)
       if (found.length >= max) return found.slice(0, max)
@@ -94,8 +96,8 @@ export class CellIndex {
     return found
   }
 
-  parts(): Iterable<string> {
-    return this.byPart.keys()
+  places(): Iterable<string> {
+    return this.byPlace.keys()
   }
 
   /**
@@ -105,19 +107,28 @@ export class CellIndex {
    * adding them up.
    */
   *bodies<Read>(read: (body: unknown) => Read): Generator<Read, void, undefined> {
-    for (const entry of this.byPart.values()) {
+    for (const entry of this.byPlace.values()) {
       for (const row of typeof entry === 'object' ? entry.values() : [entry]) yield read(this.cells.bodyIn(row))
     }
   }
 
-  /** The cells of all authors; with `part`, only the cells at that part. */
+  /** The cells of all authors; with `part`, only the cells at its place. */
   all(part?: string): Cell[] {
     const found: Cell[] = []
-    for (const entry of part === undefined ? this.byPart.values() : [this.byPart.get(part)]) {
+    for (const entry of part === undefined ? this.byPlace.values() : [this.byPlace.get(this.placeOf(part))]) {
       if (typeof entry === 'object') {
         for (const row of entry.values()) found.push(this.cells.at(row))
       } else if (entry !== undefined) found.push(this.cells.at(entry))
     }
     return found
   }
+
+  private placeOf(part: string): string {
+    return this.isSet ? placeOf(part) : part
+  }
+}
+
+/** Tells the cells of one place apart. An author can have one for each tag. */
+function keyOf(author: Author, part: string, place: string): Author | string {
+  return part.length === place.length ? author : author.id + part.slice(0, part.length - place.length)
 }

@@ -11,7 +11,7 @@ import { momentOf } from '../log/expire-time.js'
 import { isMarkerKind } from '../log/marker-names.js'
 import type { Expiry } from '../log/name-expiry.js'
 import type { Name } from '../log/names.js'
-import { oldestStartOf, outlasts, startOf, type Use, type Uses } from '../log/uses.js'
+import { oldestStartOf, outlasts, type Use, type Uses } from '../log/uses.js'
 import { endsAt } from './lifetime.js'
 import type { Replica } from './replica.js'
 
@@ -30,19 +30,7 @@ function overAtOf({ lifetimes }: Replica, { name, uses }: Expiry, index = 0): nu
 }
 
 /**
- * The start of the oldest use of which this host has dropped nothing. It may hold only a part of one
- * that is over, because a peer has sent that part again.
- */
-export function wholeSince(replica: Replica, name: Name): number {
-  const { clock, lifetimes, unsent } = replica
-  const expiry = lifetimes.hasUses(name.kind) ? name.expiry : null
-  if (expiry?.uses == null) return oldestStartOf(name)
-  const isWhole = ({ to }: Use, index: number): boolean => clock() < overAtOf(replica, expiry, index) || unsent.keeps(name, to)
-  return startOf(name) === undefined ? Math.floor(clock()) : expiry.uses.list.find(isWhole)?.from ?? 0
-}
-
-/**
- * Whether this host may lack adds of a set's uses from the start `since` on, although its vector covers them. That is so if it
+ * Whether this host may lack adds of a set's use with the start `since`, although its vector covers them. That is so if it
  * may have dropped some before it got the set again. It cannot learn that it has all of them back: any peer may keep one alive.
  */
 export function mayLackAdds({ clockSetback, lifetimes, limits }: Replica, name: Name, since: number): boolean {

@@ -4,13 +4,13 @@
  * A store also writes removals that nobody has asked for, to keep a set small. Those leave all elements in the
  * set, and so do not count as removals. But one that reaches adds which this host lacks may remove anything.
  */
-import { addedOf, clearPart, isElementPart, keep, reachOf, removedOf, removesAdd, seenOf, startIn } from '../kinds/set-body.js'
-import { Reach } from '../kinds/set-reach.js'
+import { addedOf, elementOf, isClearPart, removedOf, seenOf } from '../kinds/set-body.js'
 import { clearedIn, survives } from '../kinds/set-removal-lookup.js'
 import { includes, type SetKind } from '../kinds/set.js'
 import { planned, type Change } from '../log/change.js'
 import type { Name } from '../log/names.js'
 import type { Seq } from '../log/seq-set.js'
+import { startIn } from '../log/tags.js'
 import { outlasts, startOf } from '../log/uses.js'
 import type { Incoming } from '../replica/incoming.js'
 import type { Replica } from '../replica/replica.js'
@@ -18,8 +18,8 @@ import type { Content } from './access/access.js'
 
 /** `before` is the body that the change replaces. */
 export function setContents(replica: Replica, change: Incoming, body: unknown, before: unknown): Content[] {
-  if (!isElementPart(change.part)) return [{ action: 'remove' }]
-  const element = change.part.slice(1)
+  if (isClearPart(change.part)) return [{ action: 'remove' }]
+  const element = elementOf(change.part)
   if (addedOf(body) === 0) return [{ action: 'remove', element }]
   const isPlain = removedOf(body).size + removedOf(before).size + addedOf(before) === 0 ||
     replacesAdds(replica, change, body, before)
@@ -38,43 +38,26 @@ function replacesAdds(replica: Replica, change: Incoming, body: unknown, before:
 }
 
 /**
- * Returns a removal for each element that a clear takes from the set, and so none for a compaction or a kept span. Returns null if
+ * Returns a removal for each element that a clear takes from the set, and so none for a compaction. Returns null if
  * this host cannot tell. Unless its host has written an element of the set, the visitor must be able to read the set
  * (`canRead`), and must not reach back to an ended use, whose elements would return.
  */
 export function removalsOf(replica: Replica, { kind, author, text, part, body }: Incoming, canRead: boolean): Content[] | null {
-  const name = !isElementPart(part) && replica.knowsKind('set') ? replica.log.names.find('set', text) : undefined
+  const name = isClearPart(part) && replica.knowsKind('set') ? replica.log.names.find('set', text) : undefined
   const clear = name && kind.decode(body, part)
   if (name === undefined || name.isEmpty || clear === undefined) return null
-  if (!keepsRemoving(replica, clear, name.find(author, part))) return null
+  // The clear that it overwrites may have replaced the removals of others, which a peer that is away still needs.
+  const earlier = name.find(author, part)
+  if (earlier !== undefined && !includes(clear, earlier)) return null
   // A host need not have sent the own adds that it has removed again.
   const isItsOwn = (id: string): boolean => id.startsWith(`${author.host}~`) && id !== replica.own.id
   const isKnown = (id: string, seq: Seq): boolean => isItsOwn(id) || seq <= knownUpto(replica, name, id)
   const areAllKnown = [...removedOf(clear)].every(([id, seq]) => isKnown(id, seq)) &&
     [...seenOf(clear)].every(([id, seqs]) => isKnown(id, seqs.at(-1) as Seq))
-  const isHarmless = canRead && part === clearPart && startIn(clear) >= (startOf(name) ?? Infinity)
-  const isOwnElement = (cell: Change): boolean => cell.author.host === author.host && isElementPart(cell.part)
+  const isHarmless = canRead && startIn(part) >= (startOf(name) ?? Infinity)
+  const isOwnElement = (cell: Change): boolean => cell.author.host === author.host && !isClearPart(cell.part)
   if (!areAllKnown || (!isHarmless && name.someCells(1, isOwnElement).length === 0)) return null
   return [...(kind as SetKind).elementsRemovedBy(name, clear)].map((element) => ({ action: 'remove', element }))
-}
-
-/**
- * Whether a clear removes all that its author's earlier one did. That may have replaced the removals of others, which
- * a peer that is away still needs.
- *
- * A host leaves out the uses that it has dropped, so `from` may pass those that have ended here too. And if old adds have
- * come back, the host spares those that the earlier clear had left alone by its `from`.
- */
-function keepsRemoving({ clock, lifetimes, limits, log }: Replica, clear: unknown, earlier: Change | undefined): boolean {
-  if (earlier?.part !== clearPart || includes(clear, earlier)) return true
-  const [{ from, spared }, { name, body }] = [reachOf(clear), earlier]
-  const endedTo = (lifetimes.phase(name) === 'live' ? startOf(name) : undefined) ?? clock() + limits.skewMsMax
-  if (name.expiry === null || from > Math.max(reachOf(body).from, endedTo)) return false
-  if (!outlasts(earlier, from)) return true
-  const isLeftAlone = (add: Change | undefined): boolean => add?.name.row === name.row && !removesAdd(body, add)
-  const others = [...spared].map(([id, seqs]) => [id, seqs.filter((seq) => !isLeftAlone(log.author(id)?.liveAt(seq)))] as const)
-  const reach = new Reach(0, new Map(others))
-  return includes(keep(0, removedOf(clear), seenOf(clear), 0, reach), earlier)
 }
 
 /** The seq up to which no add of an author is still to come. */

@@ -13,7 +13,7 @@ test('shows the elements of an ended use again when a late add joins it to the n
   store.set('s').add('new', { expire: start + 60_000 })
   await world.run(1_000)
   t.deepEqual(seen.value, ['new'])
-  const late = { s: [1, 'away~1'], k: 'set', q: [1], n: ['s'], p: ['=late'], c: [[1, {}, start]], e: [start + 30_000] }
+  const late = { s: [1, 'away~1'], k: 'set', q: [1], n: ['s'], p: [`@${start}.1=late`], c: [[1, {}]], e: [start + 30_000] }
   new FakePeer(store.createStream({ onEnd() {} })).hello('away').say(late)
   await world.run(1_000)
   t.deepEqual(seen.value.toSorted(), ['late', 'new', 'old'])

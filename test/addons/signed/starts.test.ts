@@ -13,7 +13,7 @@ test('writes no start, and refuses a count or an element that has one', (t) => {
   give(clock, host, [
     seal(bob, author, 'counter', [{ seq: 1, name: 'n', expire, body: 10 }]),
     seal(bob, author, 'counter', [{ seq: 2, name: 'n', part: `@${start}.2`, expire, body: 100 }]),
-    seal(bob, author, 'set', [{ seq: 3, name: 's', part: '=x', expire, body: [3, {}, start] }])
+    seal(bob, author, 'set', [{ seq: 3, name: 's', part: `@${start}.3=x`, expire, body: [3, {}] }])
   ])
   t.deepEqual([host.counter('n').value, host.set('s').size, refusals], [11, 0, { body: 2 }])
   t.deepEqual(host.explain('n')[0]?.cells.map(({ part }) => part), ['', ''])

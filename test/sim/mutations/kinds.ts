@@ -36,8 +36,8 @@ export const kindMutations: readonly Mutation[] = [
     options: { kinds: true },
     patches: [replace('what a clear of a set covers', (real) =>
       function(...args) {
-        const { start, removed } = real.apply(this, args) as Removal
-        return new Removal(0, start, removed, new Map())
+        const { removed } = real.apply(this, args) as Removal
+        return new Removal(0, removed, new Map())
       })]
   },
   {
@@ -98,7 +98,7 @@ export const kindMutations: readonly Mutation[] = [
         const body = real.call(this, name, holding, own)
         if (!(body instanceof Removal)) return body
         const removed = new Map([...body.removed].map(([author, seq]) => [author, Math.max(seq, holding.have(author)) + 3]))
-        return new Removal(0, body.start, removed, body.seen, body.reach)
+        return new Removal(0, removed, body.seen, body.reach)
       })]
   }
 ]

@@ -28,10 +28,10 @@ export function needsDeleteRight(replica: Replica, change: Incoming, permit: Per
  * Whether a change lets the cells that were written to last end with a use (log/uses.ts), although their name never
  * expires. They are safe once a cell spans all time, for as long as that cell does.
  */
-function endsLastingUse(replica: Replica, { kind, author, seq, text, part, expire, known, body }: Incoming): boolean {
+function endsLastingUse(replica: Replica, { kind, author, seq, text, part, expire, known }: Incoming): boolean {
   const name = kind.startOf && replica.log.names.find(kind.kind, text)
   if (name === undefined || latest(latest(expire, known), name.expiry?.expire ?? null) !== 0) return false
-  if (expire === 0 && kind.startOf?.(part, kind.decode(body, part)) === 0) return false
+  if (expire === 0 && kind.startOf?.(part) === 0) return false
   const held = name.find(author, part)
   if (held?.expire === 0 && replica.lifetimes.startOf(held) === 0) return held.seq < seq
   return expire !== null && (name.expiry === null || name.expiry.uses?.list.length === 0) && isListed(replica, name)

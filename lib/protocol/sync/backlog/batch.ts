@@ -205,7 +205,7 @@ function columns({ author, kind }: Group, changes: Change[], introduce: Introduc
 /** The end of a cell's use. With the expiry of a later use, a peer could count the cell in that one. */
 function knownExpiry(kind: Kind, change: Change, expiry: Expiry): Expire {
   if (expiry.uses === null || kind.startOf === undefined) return expiry.expire
-  return endOfUse(change.name, kind.startOf(change.part, change.body))
+  return endOfUse(change.name, kind.startOf(change.part))
 }
 
 /**

@@ -154,14 +154,15 @@ export class FullPass {
 
   /** Searches a value once while the log stays the same, because each of 1,000 authors may have a removal in it. */
   private oweValue(removal: Change): void {
-    const { name, part } = removal
+    const { name } = removal
+    const place = name.placeOf(removal.part)
     const { end } = this.replica.log
-    const key = `${name.id} ${this.hasElements(name) ? part : ''}`
+    const key = `${name.id} ${this.hasElements(name) ? place : ''}`
     if (this.searched?.end !== end || this.searched.values.size === owedMax) this.searched = { end, values: new Set() }
     if (this.searched.values.has(key)) return
     this.searched.values.add(key)
-    const cells = this.cellsOfValue(removal, part === clearPart && !this.cleared.has(name.id))
-    if (part === clearPart && cells.some((cell) => cell.part !== clearPart)) this.cleared.add(name.id)
+    const cells = this.cellsOfValue(removal, place === clearPart && !this.cleared.has(name.id))
+    if (place === clearPart && cells.some((cell) => name.placeOf(cell.part) !== clearPart)) this.cleared.add(name.id)
     this.oweAll(cells, owedMax / 2)
   }
 

@@ -18,11 +18,11 @@ const rising = fc.uniqueArray(seq, { minLength: 1, maxLength: 4 }).map((seqs) =>
 const upto = fc.dictionary(author, seq, { maxKeys: 5 })
 const seen = fc.dictionary(author, rising, { maxKeys: 4 })
 const added = fc.oneof(fc.constant(0), seq)
-const elementBody = fc.oneof(fc.tuple(added, upto), fc.tuple(added, upto, seq))
-const sparingBody = fc.tuple(author, rising, seen, added, added).map(([id, seqs, above, start, from]) => {
-  return [0, { [id]: seqs.at(-1) }, above, start, from, { [id]: packSeqs(seqs) }]
+const elementBody = fc.tuple(added, upto)
+const sparingBody = fc.tuple(author, rising, seen, fc.constantFrom(0, 50)).map(([id, seqs, above, from]) => {
+  return [0, { [id]: seqs.at(-1) }, above, from, { [id]: packSeqs(seqs) }]
 })
-const clearBody = fc.oneof(fc.tuple(fc.constant(0), upto, seen), fc.tuple(fc.constant(0), upto, seen, seq))
+const clearBody = fc.tuple(fc.constant(0), upto, seen)
 
 /** An independent definition of a valid author id. */
 function isAuthor(id: string): boolean {
@@ -48,9 +48,9 @@ function isBody(body: unknown, part: string): boolean {
   if (!Array.isArray(body)) return false
   const [adds, removed, above] = body as unknown[]
   if (!isMap(removed, (entry) => isSeq(entry))) return false
-  const length = part === '' ? 3 : 2
-  if (body.length !== length && !(body.length === length + 1 && isSeq(body.at(-1)))) return false
-  return part === '' ? adds === 0 && isMap(above, isRising) : part.startsWith('=') && isSeq(adds, 0)
+  const place = part.replace(/^@50\.1/, '')
+  if (body.length !== (place === '' ? 3 : 2)) return false
+  return place === '' ? adds === 0 && isMap(above, isRising) : place.startsWith('=') && isSeq(adds, 0)
 }
 
 function throughJson(value: unknown): unknown {
@@ -64,7 +64,7 @@ test('encodes a decoded body back to the same JSON, and does not underestimate i
     return JSON.stringify(kind.encode(taken, part)) === text && kind.bytes(taken) >= Buffer.byteLength(text)
   }
   await holds(t, 'of an element', fc.property(elementBody, fc.string(), (body, element) => isCarried(body, `=${element}`)), 1_000)
-  await holds(t, 'of a clear', fc.property(fc.oneof(clearBody, sparingBody), (body) => isCarried(body, '')), 1_000)
+  await holds(t, 'of a clear', fc.property(fc.oneof(clearBody, sparingBody), (body) => isCarried(body, '@50.1')), 1_000)
 })
 
 test('packs spared seqs into a few digits, and reads them back', async (t) => {
@@ -74,11 +74,11 @@ test('packs spared seqs into a few digits, and reads them back', async (t) => {
 
 test('rejects a clear whose last items are invalid, or could be left out', (t) => {
   const texts = ['', 'A', 'gA', 'Bg', '!', 'K', `${'_'.repeat(11)}B`, `${'g'.repeat(300)}B`, 1, [1]]
-  const tails = [[0], [1, 0], [0, 0, {}], [0, -1], [0, '1'], [0, 0, { 'b~1': 'B' }], [0, 0, { 'a~1': 'B' }, 0]]
-  for (const tail of [...tails, ...texts.map((text) => [0, 0, { 'a~1': text }])])
-    t.equal(kind.decode([0, { 'a~1': 9 }, {}, ...tail], ''), undefined, JSON.stringify(tail).slice(0, 40))
-  t.equal(kind.decode([0, { 'a~1': 9 }, 1, 1], '=x'), undefined, 'the cell of an element has no reach')
-  t.notEqual(kind.decode([0, { 'a~1': 9 }, {}, 0, 0, { 'a~1': 'J' }], ''), undefined)
+  const tails = [[0], [50, 0], [0, {}], [-1], ['50'], [49], [51], [0, { 'b~1': 'B' }], [0, { 'a~1': 'B' }, 0]]
+  for (const tail of [...tails, ...texts.map((text) => [0, { 'a~1': text }])])
+    t.equal(kind.decode([0, { 'a~1': 9 }, {}, ...tail], '@50.1'), undefined, JSON.stringify(tail).slice(0, 40))
+  t.equal(kind.decode([0, { 'a~1': 9 }, 50], '@50.1=x'), undefined, 'the cell of an element has no reach')
+  t.notEqual(kind.decode([0, { 'a~1': 9 }, {}, 0, { 'a~1': 'J' }], ''), undefined)
   t.end()
 })
 
@@ -99,7 +99,24 @@ test('rejects bodies that no set can have written', async (t) => {
   const first = fc.oneof(added, fc.constantFrom(-1, 0.5, max + 1, '1', null, true))
   const mixed = fc.array(fc.oneof(first, map), { maxLength: 4 })
   const nearly = fc.oneof(elementBody, clearBody, fc.tuple(first, map), fc.tuple(first, map, map), mixed)
-  const part = fc.constantFrom('', '=', '=x', 'x', ' =x', '＝x', '\u0000')
+  const part = fc.constantFrom(
+    '',
+    '=',
+    '=x',
+    'x',
+    ' =x',
+    '＝x',
+    '\u0000',
+    '@50.1',
+    '@50.1=x',
+    '@50.1x',
+    '@50=x',
+    '@0.1=x',
+    '@050.1',
+    '@50.0',
+    '@',
+    '@=x'
+  )
   await holds(
     t,
     'nearly proper ones',

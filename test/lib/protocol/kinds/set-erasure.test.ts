@@ -113,7 +113,7 @@ test('brings back no old element that is deleted elsewhere, however many others 
 test('keeps an add that it has not received yet when it repeats the clear of another host', async (t) => {
   const clock = new Clock()
   const store = storeAt(clock, 'α')
-  const peer = fakePeer(store).say(said('z~1', 1, [9, '', [0, { 'z~1': 8 }, {}, 0, 0, { 'z~1': 'F' }]]))
+  const peer = fakePeer(store).say(said('z~1', 1, [9, '', [0, { 'z~1': 8 }, {}, 0, { 'z~1': 'F' }]]))
   clock.run(100)
   store.set('s').add('x')
   store.set('s').delete('x')
@@ -130,12 +130,12 @@ test('keeps an add that it has not received yet when the clear of a host that ha
   const peer = fakePeer(store).say({ a: {}, y: true })
   const [start, restart] = [now - 9_000, now - 1_000]
   peer.say({
-    ...said('z~1', 1, [8, '=new', [8, {}, start]], [9, '', [0, { 'z~1': 7 }, {}, restart, restart]]),
+    ...said('z~1', 1, [8, `@${start}.8=new`, [8, {}]], [9, `@${restart}.9`, [0, { 'z~1': 7 }, {}, restart]]),
     e: [expire, expire]
   })
   clock.run(100)
   store.set('s').clear()
-  peer.say({ ...said('z~1', 1, [2, '=late', [2, {}, start]]), e: [[restart - 1, expire]], s: 1 })
+  peer.say({ ...said('z~1', 1, [2, `@${start}.2=late`, [2, {}]]), e: [[restart - 1, expire]], s: 1 })
   clock.run(100)
   t.deepEqual(values(store), ['late'])
   t.end()
@@ -145,7 +145,7 @@ test('compacts an expiring set only after a catch-up that was cut has been compl
   const clock = new Clock()
   const store = storeAt(clock, 'α')
   const [start, expire] = [clock.date(), clock.date() + 60_000]
-  fakePeer(store).say({ ...said('z~1', 1, [8, '=new', [8, {}, start]]), e: [expire] }).stop()
+  fakePeer(store).say({ ...said('z~1', 1, [8, `@${start}.8=new`, [8, {}]]), e: [expire] }).stop()
   store.set('s').add('secret')
   store.set('s').delete('secret')
   await compact(clock, store)
@@ -190,7 +190,7 @@ test('keeps only the adds that all of many clears spare', (t) => {
     e: [0, 0, 0, 0]
   })
   const clear = (i: number, upto: number, spared: string): void => {
-    peer.say(said(`h${i}~1`, i + 2, [1, '', [0, { 'z~1': upto, [`h${i}~1`]: 1 }, {}, 0, 0, { 'z~1': spared }]]))
+    peer.say(said(`h${i}~1`, i + 2, [1, '', [0, { 'z~1': upto, [`h${i}~1`]: 1 }, {}, 0, { 'z~1': spared }]]))
     clock.run(100)
   }
   for (let i = 0; i < 40; i += 1) clear(i, 4, 'BBC')
@@ -214,14 +214,14 @@ test('compacts as far as one change can spare the elements', async (t) => {
 
 test('spares all elements of a full set in one change when their writer makes other writes between them', slow, (t) => {
   const spared = new Map([['α~1', Array.from({ length: 100_000 }, (_, i) => 1_000 * (i + 1))]])
-  t.ok(kind.bytes(new Removal(0, 0, new Map([['α~1', 1e9]]), new Map(), new Reach(0, spared))) < 262_144)
+  t.ok(kind.bytes(new Removal(0, new Map([['α~1', 1e9]]), new Map(), new Reach(0, spared))) < 262_144)
   t.end()
 })
 
 test('spares the same adds when a fork has moved some of them to a new author', (t) => {
   const redo = { author: 'α~1', upto: 4, successor: 'α~2', part: '' }
-  const clear = kind.decode([0, { 'α~1': 8 }, {}, 0, 0, { 'α~1': 'CE' }], '')
-  const expected = [0, { 'α~1': 4, 'α~2': 4 }, {}, 0, 0, { 'α~1': 'C', 'α~2': 'C' }]
+  const clear = kind.decode([0, { 'α~1': 8 }, {}, 0, { 'α~1': 'CE' }], '')
+  const expected = [0, { 'α~1': 4, 'α~2': 4 }, {}, 0, { 'α~1': 'C', 'α~2': 'C' }]
   t.deepEqual(kind.encode(kind.reissue(clear, 0, 5, redo), ''), expected)
   t.deepEqual(kind.encode(kind.redirect(clear, redo, 5), ''), expected)
   t.end()

@@ -57,7 +57,6 @@ type Body = [
   added: number,
   removed: Record<string, number>,
   seen?: Record<string, number[]>,
-  start?: 0,
   from?: 0,
   spared?: Record<string, string>
 ]
@@ -66,7 +65,7 @@ type Body = [
 function fromScratch(store: Store): string[] {
   const cells = (store.explain('s')[0]?.cells ?? []).map((cell) => ({ ...cell, body: cell.body as unknown as Body }))
   const isOut = (part: string, by: string, add: number): boolean =>
-    cells.some(({ part: at, body: [, removed, above, , , spared] }) => {
+    cells.some(({ part: at, body: [, removed, above, , spared] }) => {
       const isSpared = unpackSeqs(spared?.[by])?.includes(add) === true
       return (at === part || at === '') && (((removed[by] ?? 0) >= add && !isSpared) || above?.[by]?.includes(add) === true)
     })

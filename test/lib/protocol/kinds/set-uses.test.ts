@@ -5,6 +5,7 @@ import test from 'tape'
 import { link, type Store, type Write } from '../../../../index.js'
 import { Chance } from '../../../../addons/sim/chance.js'
 import { Shelf } from '../../../../addons/sim/journal.js'
+import { placeCellsMax } from '../../../../lib/protocol/kinds/set.js'
 import { Clock } from '../../../support/clock.js'
 import { storeAt } from '../../../support/stores.js'
 import { thrown } from '../../../support/thrown.js'
@@ -165,7 +166,91 @@ test('keeps elements cleared when their host clears the set again after it has e
   t.end()
 })
 
-test('joins the uses of a peer by a span whose cell the hub has overwritten, also under a rule on elements', (t) => {
+type Edit = (store: Store, add: (store: Store, element: string) => void) => void
+
+const firstRemovals: Record<string, Edit> = {
+  'removed it': (store) => store.set('s').delete('x'),
+  'cleared the set': (store) => store.set('s').clear()
+}
+
+const rewrites: Record<string, Edit> = {
+  ...removals,
+  'adds and removes the same element': (store, add) => {
+    add(store, 'x')
+    store.set('s').delete('x')
+  }
+}
+
+for (const [first, remove] of Object.entries(firstRemovals)) {
+  test(`keeps an element removed when the host that ${first} forgets the set, and a third host has missed that`, (t) => {
+    for (const [what, rewrite] of Object.entries(rewrites)) {
+      for (const adder of ['hub', 'ann']) {
+        const clock = new Clock()
+        const options = { limits: { pingMs: 10 * minute, timeoutMs: hour }, audit: false }
+        const [hub, ann, away] = [storeAt(clock, 'hub', options), storeAt(clock, 'ann', options), storeAt(clock, 'away', options)]
+        const add = (store: Store, element: string): boolean =>
+          store.set('s').add(element, { expire: clock.date() + 20 * minute })
+        const meet = (...guests: Store[]): void => {
+          const cuts = guests.map((guest) => link(hub, guest))
+          clock.run(5_000)
+          for (const cut of cuts) cut()
+        }
+        add(adder === 'hub' ? hub : ann, 'x')
+        meet(ann, away)
+        remove(ann, add)
+        meet(ann)
+        // A host without any peer keeps its expired cells.
+        link(ann, storeAt(clock, 'other', options))
+        for (let i = 0; i < 4; i += 1) {
+          clock.run(15 * minute)
+          for (const store of [hub, away]) add(store, store.host)
+        }
+        add(ann, 'new')
+        rewrite(ann, add)
+        ann.set('s').delete('new')
+        meet(ann)
+        meet(ann, away)
+        t.deepEqual([hub, ann, away].map((store) => values(store)), Array(3).fill(['away', 'hub']), `${adder} adds, ann ${what}`)
+      }
+    }
+    t.end()
+  })
+}
+
+test('removes an element that its host has added in two uses which were joined later', (t) => {
+  const { hub, add, heal } = split(10)
+  add(hub, 'old')
+  heal()
+  t.ok(hub.set('s').delete('old'))
+  t.deepEqual(heal(), [['edge', 'older'], ['edge', 'older']])
+  t.end()
+})
+
+test('takes the longest element in an expiring set, and shows listeners its part without a tag', (t) => {
+  const clock = new Clock()
+  const [a, b] = [storeAt(clock, 'α'), storeAt(clock, 'β')]
+  const [heard, element] = [kept(b), `@1.2=${'x'.repeat(250)}`]
+  link(a, b)
+  a.set('s').add(element, { expire: clock.date() + minute })
+  clock.run(500)
+  t.deepEqual([values(b), heard.map(({ part }) => part)], [[element], [`=${element}`]])
+  t.end()
+})
+
+test('refuses the cells of one element by one writer beyond their bound, but not those of another writer', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'α')
+  const [peer, now] = [fakePeer(store), clock.date()]
+  const add = (author: string, number: number, seq: number): unknown =>
+    peer.say({ ...said(author, number, [seq, `@${now}.${seq}=x`, [seq, {}]]), e: [now + minute] })
+  for (let seq = 1; seq <= placeCellsMax + 1; seq += 1) add('z~1', 1, seq)
+  add('y~1', 2, 1)
+  clock.run(100)
+  t.deepEqual([store.statistics().cells, store.explain('s')[0]?.refused.map(({ code }) => code)], [placeCellsMax + 1, ['share']])
+  t.end()
+})
+
+test('joins the uses of a peer by the span of an element that was written again later, also under a rule on elements', (t) => {
   for (const how of ['add', 'delete']) {
     const clock = new Clock()
     const rights = { sets: true, expire: true, delete: true, write: ({ element }: Write) => element === 'α' || how === 'delete' }
@@ -185,7 +270,7 @@ test('joins the uses of a peer by a span whose cell the hub has overwritten, als
     clock.run(5_000)
     const expected = how === 'add' ? ['first', 'second', 'α'] : ['first', 'second']
     t.deepEqual([values(a), values(away), away.doubts()], [expected, expected, []], how)
-    t.notOk(heard.some(({ part }) => part.startsWith('@')), 'no listener hears of the span')
+    t.notOk(heard.some(({ part }) => part.startsWith('@')), 'no listener hears of a tag')
   }
   t.end()
 })
@@ -215,7 +300,7 @@ test('keeps a full set from growing when a peer dates each add after its expiry'
   const [peer, now] = [fakePeer(store), clock.date()]
   for (const element of ['x', 'y']) store.set('s').add(element, { expire: now + minute })
   for (let seq = 1; seq <= 10; seq += 1)
-    peer.say({ ...said('z~1', 1, [seq, `=${seq}`, [seq, {}, now + seq * minute]]), e: [now + (seq + 1) * minute] })
+    peer.say({ ...said('z~1', 1, [seq, `@${now + seq * minute}.${seq}=${seq}`, [seq, {}]]), e: [now + (seq + 1) * minute] })
   clock.run(100)
   t.deepEqual(values(store), ['1', 'x', 'y'])
   t.end()

@@ -93,7 +93,7 @@ test("gets an old element that has come back to the hub during a break, although
   const pair = new Pair()
   const [start, expire] = [pair.clock.date() - 2 * hour, pair.clock.date() + 30 * minute]
   const send = (seq: number, said: number): void => {
-    const change = { s: [1, 'z~1'], k: 'set', q: [seq], n: ['seen'], p: [`=${seq}`], c: [[seq, {}, start]], e: [said] }
+    const change = { s: [1, 'z~1'], k: 'set', q: [seq], n: ['seen'], p: [`@${start}.${seq}=${seq}`], c: [[seq, {}]], e: [said] }
     const peer = new FakePeer(pair.hub.createStream({ onEnd() {} })).hello('z').say({ a: {}, u: 0 }).say(change)
     peer.say({ a: { 1: 2 }, u: 1, y: true })
     pair.clock.run(second)

@@ -174,7 +174,7 @@ test('lets no cell of a dropped use circle when the lines of a ring are slower t
   network.run(10 * second)
   let arrivals = 0
   network.watch({ change: () => arrivals += 1 })
-  const old = { s: [1, ann.replica.own.id], k: 'set', q: [1], n: ['s'], p: ['=old'], c: [[1, {}, start]] }
+  const old = { s: [1, ann.replica.own.id], k: 'set', q: [1], n: ['s'], p: [`@${start}.1=old`], c: [[1, {}]] }
   new FakePeer(bob.createStream({ onEnd() {} })).hello('late').say({ ...old, e: [[start + second, start + hour]] })
   network.run(minute)
   t.deepEqual([arrivals, cellsOf(ann, bob)], [1, [1, 1]])

@@ -122,7 +122,7 @@ type Change = [seq: number, part: string, body: unknown]
 /** The hub has added `bob` with the seq 1, and adds `later` after the visitor's changes. */
 const lies: Record<string, (hub: string) => Change[]> = {
   'a compaction that does not spare the element': (hub) => [[1, '', [0, { [hub]: 1 }, {}]]],
-  'a compaction that reaches a later add': (hub) => [[1, '', [0, { [hub]: 9 }, {}, 0, 0, { [hub]: 'B' }]]],
+  'a compaction that reaches a later add': (hub) => [[1, '', [0, { [hub]: 9 }, {}, 0, { [hub]: 'B' }]]],
   'a clear that names a later add': (hub) => [[1, '', [0, {}, { [hub]: [2] }]]],
   'an add that removes a later one': (hub) => [[1, '=later', [1, { [hub]: 9 }]]],
   'an add that its own clear has removed': (hub) => [[1, '', [0, { 'eve~1': 9 }, {}]], [2, '=bob', [2, { [hub]: 1 }]]],
@@ -144,7 +144,7 @@ for (const [lie, changesOf] of Object.entries(lies)) {
 
 test('refuses an add that takes back the earlier one from a visitor that may only add', (t) => {
   const { clock, hub, refused } = hubWith(() => ({ sets: true, relay: false, write: ({ action }) => action === 'add' }))
-  const spareFirst = [0, { 'eve~1': 9 }, {}, 0, 0, { 'eve~1': 'B' }]
+  const spareFirst = [0, { 'eve~1': 9 }, {}, 0, { 'eve~1': 'B' }]
   fakePeer(hub, 'eve').say(said('eve~1', 1, [1, '=eve', [1, {}]], [2, '', spareFirst], [3, '=eve', [3, {}]]))
   clock.run(100)
   t.deepEqual([values(hub), refused], [['eve'], ['right by us']])
@@ -155,7 +155,7 @@ test("refuses a clear of the hub's later adds under another writer ID of the hub
   const { clock, hub, refused } = hubWith(() => ({ sets: true, write: () => false }))
   const { id } = hub.replica.own
   hub.set('s').add('bob')
-  fakePeer(hub, 'eve').say(said('hub~x', 1, [1, '', [0, { [id]: 9 }, {}, 0, 0, { [id]: 'B' }]]))
+  fakePeer(hub, 'eve').say(said('hub~x', 1, [1, '', [0, { [id]: 9 }, {}, 0, { [id]: 'B' }]]))
   clock.run(100)
   hub.set('s').add('later')
   t.deepEqual([values(hub), refused], [['bob', 'later'], ['right by us']])
@@ -184,11 +184,25 @@ test('keeps a removal for a peer that is away when a visitor exempts the removed
   hub.set('s').add('removed', { expire })
   visit(away)()
   hub.set('s').delete('removed')
-  const eve = fakePeer(hub, 'eve').say({ ...said('eve~1', 1, [1, '', [0, removed, {}, start, start]]), e: [expire] })
+  const eve = fakePeer(hub, 'eve').say({ ...said('eve~1', 1, [1, `@${start}.1`, [0, removed, {}, start]]), e: [expire] })
   clock.run(100)
   t.notOk(JSON.stringify(hub.explain('s')).includes('=removed'))
-  eve.say({ ...said('eve~1', 1, [2, '', [0, removed, {}, start, expire]]), e: [expire], s: 1 })
-  eve.say({ ...said('eve~1', 1, [3, '', [0, { 'eve~1': 1 }, {}, start, start - 1]]), e: [expire], s: 1 })
+  eve.say({ ...said('eve~1', 1, [2, `@${start}.1`, [0, removed, {}, expire]]), e: [expire], s: 1 })
+  eve.say({ ...said('eve~1', 1, [3, `@${start}.1`, [0, { 'eve~1': 1 }, {}, start]]), e: [expire], s: 1 })
+  clock.run(100)
+  visit(away)
+  t.deepEqual([values(hub), values(away)], [[], []])
+  t.end()
+})
+
+test('keeps a removal for a peer that is away when the compaction of a visitor would reach the removal, but not the add', (t) => {
+  const { clock, hub, visit } = hubWith((user) => ({ sets: true, expire: true, write: () => user === 'away' }))
+  const [away, start] = [storeAt(clock, 'away'), clock.date()]
+  const [expire, later, removed] = [start + 60_000, start + 600_000, { [hub.replica.own.id]: 2 }]
+  hub.set('s').add('removed', { expire })
+  visit(away)()
+  hub.set('s').delete('removed', { expire: later })
+  fakePeer(hub, 'eve').say({ ...said('eve~1', 1, [1, `@${start}.1`, [0, removed, {}, expire]]), e: [later] })
   clock.run(100)
   visit(away)
   t.deepEqual([values(hub), values(away)], [[], []])
@@ -202,12 +216,12 @@ test('keeps a removal for a peer that is away when a visitor says that it has dr
   hub.set('s').add('removed', { expire })
   visit(away)()
   hub.set('s').delete('removed')
-  const eve = fakePeer(hub, 'eve').say({ ...said('eve~1', 1, [1, '', [0, removed, {}, start, start]]), e: [expire] })
+  const eve = fakePeer(hub, 'eve').say({ ...said('eve~1', 1, [1, `@${start}.1`, [0, removed, {}, start]]), e: [expire] })
   clock.run(100)
   hub.set('s').add('stays', { expire: later })
-  // It tries that at once, and again after it has moved only the start.
-  for (const [i, from] of [expire, start, expire].entries())
-    eve.say({ ...said('eve~1', 1, [2 + i, '', [0, removed, {}, expire, from]]), e: [later], s: 1 })
+  // It tries that in the same cell, and in that of a later start.
+  for (const [i, part] of [`@${start}.1`, `@${expire}.3`].entries())
+    eve.say({ ...said('eve~1', 1, [2 + i, part, [0, removed, {}, expire]]), e: [later], s: 1 })
   clock.run(100)
   visit(away)
   t.deepEqual([values(hub), values(away)], [['stays'], ['stays']])
@@ -256,7 +270,7 @@ test('brings back no expired element for a visitor that may not write the set', 
   const expire = start + 60_000
   hub.set('s').add('new', { expire })
   fakePeer(hub, 'eve').say({
-    ...said('eve~1', 1, [1, '', [0, {}, {}, start]], [2, `@${start}`, [0, {}, start]]),
+    ...said('eve~1', 1, [1, `@${start}.1`, [0, {}, {}]], [2, `@${start}.2=x`, [0, {}]]),
     e: [expire, expire]
   })
   clock.run(100)
