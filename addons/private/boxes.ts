@@ -3,6 +3,7 @@
  *
  * Change this construction only after a fresh review: stored boxes and their names depend on it.
  */
+import { startInTag } from '../../lib/protocol/log/tags.js'
 import { parseJson } from '../../lib/base/parse-json.js'
 import { bytesOf } from '../../lib/base/utf8.js'
 import type { Expire } from '../../lib/protocol/log/expire-time.js'
@@ -29,8 +30,9 @@ export class Boxes {
     return this.cipher.hash(JSON.stringify([kind, name]))
   }
 
-  /** Equal for all changes of a part, so that a pub keeps only each author's latest. */
+  /** Equal for all changes of a part, so that a pub keeps only each author's latest. A clear has no element to hide. */
   partOf(kind: string, name: string, part: string): Soon<string> {
+    if (kind === 'set' && startInTag(part) > 0) return part.slice(part.indexOf('.') + 1)
     return part === '' ? '' : this.cipher.hash(JSON.stringify([kind, name, part]))
   }
 

@@ -101,6 +101,17 @@ export function shownCells(name: Name): Change[] {
   return name.cells().filter((cell) => outlasts(cell, at))
 }
 
+/** The number of a name's cells that no longer count. */
+export function countEndedCells(name: Name): number {
+  const at = endedAt(name)
+  return at === 0 ? 0 : name.fold<{ at: number; count: number }>({
+    key: 'ended',
+    of: (cells) => ({ at, count: cells.filter((cell) => !outlasts(cell, at)).length }),
+    join: (all) => ({ at, count: all.reduce((sum, { count }) => sum + count, 0) }),
+    holds: (kept) => kept.at === at
+  }).count
+}
+
 /** The cells of the uses of a name that had ended at that time. */
 export function cellsEndedBy(name: Name, at: number): Change[] {
   const { expiry } = name

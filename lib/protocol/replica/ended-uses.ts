@@ -30,15 +30,15 @@ function overAtOf({ lifetimes }: Replica, { name, uses }: Expiry, index = 0): nu
 }
 
 /**
- * Whether this host may lack adds of a set's use with the start `since`, although its vector covers them. That is so if it
+ * Whether this host may lack adds of a set's use with that start, although its vector covers them. That is so if it
  * may have dropped some before it got the set again. It cannot learn that it has all of them back: any peer may keep one alive.
  */
-export function mayLackAdds({ clockSetback, lifetimes, limits }: Replica, name: Name, since: number): boolean {
+export function mayLackAdds({ clockSetback, lifetimes, limits }: Replica, name: Name, start: number): boolean {
   const expiry = lifetimes.hasUses(name.kind) ? name.expiry : null
   if (expiry === null) return false
   // The journal tells neither which names were dropped, nor how long the set's first cell took to arrive.
   const lostTo = Math.max(expiry.notes.lostTo, Math.min(clockSetback.loadedOverAt, expiry.since - limits.skewMsMax))
-  return since < lostTo && (since > 0 || name.someCells(1, ({ expire }) => momentOf(expire) <= lostTo).length > 0)
+  return start < lostTo && (start > 0 || name.someCells(1, ({ expire }) => momentOf(expire) <= lostTo).length > 0)
 }
 
 /** When a use of a name may be dropped, if that is put off by `delayMs`. */
@@ -51,10 +51,11 @@ function useDropAt(replica: Replica, expiry: Expiry, index: number, delayMs = 0)
 /**
  * When to drop the oldest uses of a name. Ask again when the use that the name shows has ended.
  *
- * A drop visits all cells of the name. So it waits a millisecond for each, and then takes all uses that are due.
+ * A drop visits all cells of the name. So it waits a millisecond for each, and then takes all uses that are due. The
+ * wait has a limit, because a name may gain cells faster than that.
  */
 export function dropAtOf(replica: Replica, expiry: Expiry): number {
-  return useDropAt(replica, expiry, 0, expiry.name.size)
+  return useDropAt(replica, expiry, 0, Math.min(expiry.name.size, replica.limits.skewMsMax / 4))
 }
 
 /** Drops up to `max` cells of so many of a name's oldest uses, which must have ended. Returns the number of dropped cells. */

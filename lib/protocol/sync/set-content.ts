@@ -30,11 +30,13 @@ export function setContents(replica: Replica, change: Incoming, body: unknown, b
 function replacesAdds(replica: Replica, change: Incoming, body: unknown, before: unknown): boolean {
   const { author, seq, text, part, expire } = change
   const name = replica.log.names.find('set', text)
-  if (name === undefined || addedOf(body) !== seq || removedOf(body).has(author.id)) return false
+  if (name === undefined || addedOf(body) !== seq) return false
   const cell = planned(author, name, part, expire, body)
   return (removedOf(body).size === 0 || outlasts(cell, startOf(name) ?? Infinity)) && survives(cell, clearedIn(name)) &&
     [...removedOf(before).keys()].every((id) => removedOf(body).has(id)) &&
-    [...removedOf(body)].every(([id, upto]) => upto <= Math.max(removedOf(before).get(id) ?? 0, knownUpto(replica, name, id)))
+    [...removedOf(body)].every(([id, upto]) =>
+      id === author.id ? upto < seq : upto <= Math.max(removedOf(before).get(id) ?? 0, knownUpto(replica, name, id))
+    )
 }
 
 /**

@@ -59,6 +59,15 @@ export const supersededStories = {
   'forgets a value that was deleted offline, before a restart': afterWrite(write, offline(remove)),
   'forgets an element that was removed offline': afterWrite(addMany, offline((store) => store.set('list').delete('item 0'))),
   'forgets the elements of a large set that was cleared': afterWrite(addMany, online((store) => store.set('list').clear())),
+  'forgets the elements of an expiring set that their writer has cleared offline': {
+    right: { isServed: false },
+    async play(circle) {
+      const [ann, , pub] = await circle.three()
+      await circle.call(ann, pub, { during: (store) => store.set('list').add('item', { expire: store.now() + 24 * hour }) })
+      await offline((store) => store.set('list').clear())(circle, ann, pub)
+      return { isServed: await isServed(circle, pub) }
+    }
+  },
   'forgets a deleted value that would expire tomorrow': afterWrite(
     (store) => store.register('note').write('old', { expire: store.now() + 24 * hour }),
     offline(remove)

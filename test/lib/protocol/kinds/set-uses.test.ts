@@ -226,6 +226,34 @@ test('removes an element that its host has added in two uses which were joined l
   t.end()
 })
 
+test('repeats an add in silence, and in the same cell, after a peer has shown that the set began earlier', (t) => {
+  const clock = new Clock()
+  const [hub, page] = [storeAt(clock, 'hub'), storeAt(clock, 'page')]
+  const add = (store: Store): void => {
+    store.set('s').add(store.host, { expire: clock.date() + hour })
+    clock.run(1_000)
+  }
+  for (const store of [hub, page]) add(store)
+  link(hub, page)
+  clock.run(1_000)
+  const heard = [kept(hub), kept(page)]
+  add(page)
+  t.deepEqual([heard, hub.statistics().cells, hub.set('s').expire], [[[], []], 2, page.set('s').expire])
+  t.end()
+})
+
+test('drops the ended uses of a set that gets over a thousand cells a second', (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'α', { limits: { skewMsMax: 2_000 }, audit: false })
+  for (let window = 0; window < 16; window += 1) {
+    const expire = clock.date() + 1_000
+    for (let i = 0; i < 1_200; i += 1) store.set('s').add(`${i}`, { expire })
+    clock.run(1_000)
+  }
+  t.ok(store.statistics().cells <= 5 * 1_200, `${store.statistics().cells} cells`)
+  t.end()
+})
+
 test('takes the longest element in an expiring set, and shows listeners its part without a tag', (t) => {
   const clock = new Clock()
   const [a, b] = [storeAt(clock, 'α'), storeAt(clock, 'β')]

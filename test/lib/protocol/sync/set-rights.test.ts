@@ -43,6 +43,22 @@ test('lets a user take back the only element', (t) => {
   t.end()
 })
 
+test('accepts the add of a visitor that wrote before its first sync, and whose removal was refused', (t) => {
+  const { clock, hub, visit } = hubWith(() => ({ sets: true, expire: true, write: ({ action }) => action !== 'remove' }))
+  const ann = storeAt(clock, 'ann').on('refused', () => {})
+  const add = (store: Store): void => {
+    store.set('s').add(store.host, { expire: clock.date() + 3_600_000 })
+    clock.run(5_000)
+  }
+  for (const store of [hub, ann]) add(store)
+  visit(ann)
+  ann.set('s').delete('ann')
+  clock.run(500)
+  add(ann)
+  t.deepEqual([values(hub), hub.set('s').expire, ann.doubts()], [['ann', 'hub'], ann.set('s').expire, []])
+  t.end()
+})
+
 test('accepts any number of removals, and stays small, when only visitors write', (t) => {
   const { clock, hub, visit, refused } = hubWith(ownElements)
   hub.set('s').add('stays')
