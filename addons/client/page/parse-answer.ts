@@ -28,7 +28,8 @@ export function parseAnswer(text: string): Answer & Partial<Hello> {
 
 /** Checks what a server says about itself. */
 function hasValidNotes({ b = '', last = 0, made = ['', 0], has = [] }: Record<string, unknown>): boolean {
-  return isString(b) && isCount(last) && isArray(has) && areTuples([made], ([author, seq]) => isString(author) && isCount(seq))
+  return isString(b) && isCount(last) && isArray(has) && has.every(isString) &&
+    areTuples([made], ([author, seq]) => isString(author) && isCount(seq))
 }
 
 function isHello({ visit, server, now, pingMs, f = [], user = '' }: Record<string, unknown>): boolean {

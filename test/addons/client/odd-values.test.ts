@@ -249,7 +249,8 @@ test('a client applies no part of an invalid message, and ends the connection wi
   }
   const nested = (levels: number): string => `"later":${'['.repeat(levels - 1)}${']'.repeat(levels - 1)}`
   t.deepEqual(await outcomeOf(nested(1_000)), [6])
-  for (const more of [nested(1_001), '"did":null', '"time":[1,"2"]', JSON.stringify({ ...hello, pingMs: 0 }).slice(1, -1)])
+  const wrongFields = ['"did":null', '"time":[1,"2"]', '"has":[{"toString":0}]']
+  for (const more of [nested(1_001), ...wrongFields, JSON.stringify({ ...hello, pingMs: 0 }).slice(1, -1)])
     t.deepEqual(await outcomeOf(more), [1, 'backoff ERR_FRAME'], more.slice(0, 20))
 })
 
