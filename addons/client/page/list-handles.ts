@@ -52,12 +52,12 @@ export class LiveQuery<T, Name extends string = string> extends Value<Page<T, Na
   /** @internal */
   constructor(
     topic: Topic,
-    selection: Selection,
+    private readonly selection: Selection,
     context: ValueContext,
     private readonly wait: Wait,
     private readonly time: Time
   ) {
-    super(topic[1], topic, context, { rows: [], next: null }, (merged) => pageFrom(merged, this.rows, selection))
+    super(topic[1], topic, context, { rows: [], next: null }, () => this.makePage())
   }
 
   /**
@@ -90,24 +90,29 @@ export class LiveQuery<T, Name extends string = string> extends Value<Page<T, Na
   override get isAwaited(): boolean {
     return this.waits > 0
   }
-}
 
-/** Makes the page of the rows with the unanswered writes (`merged`). `known` has the server's rows. */
-function pageFrom(merged: readonly Row[], known: ReadonlyMap<string, Row>, selection: Selection): Page {
-  const { kind, limit, after, isByValue } = selection
-  const isCut = known.size > limit
-  // If the server has left out counters, the place of an unanswered count among them is unknown.
-  const hasPlace = (name: string): boolean => !isByValue || known.has(name) || (!isCut && after === null)
-  const all = (isByValue ? merged : aroundCursor(merged, selection)).map(([name, , value]) => ({ kind, name, value }) as Position)
-    .filter((row) => hasPlace(row.name) && (after === null || compareIn(selection, row, after) > 0))
-    .sort((a, b) => compareIn(selection, a, b))
-  const rows = all.slice(0, limit)
-  const last = isCut || all.length > limit ? rows.at(-1) : undefined
-  return { rows, next: last === undefined ? null : cursorOf(last, isByValue) }
-}
+  /** @internal */
+  protected override compare(a: Row, b: Row): number {
+    return compareIn(this.selection, this.positionOf(a), this.positionOf(b))
+  }
 
-/** Returns the rows among which a page by name and its following row are, so that a write need not sort all. */
-function aroundCursor(merged: readonly Row[], { limit, after, descending }: Selection): Row[] {
-  const at = countBefore(merged, ([name]) => after === null ? descending : name < after.name)
-  return merged.slice(Math.max(0, at - limit - 1), at + limit + 2)
+  private positionOf(row: Row): Position {
+    return { kind: this.selection.kind, name: row[0], value: row[2] } as Position
+  }
+
+  /** Makes the page of the server's rows with the unanswered writes. */
+  private makePage(): Page {
+    const { selection, selection: { limit, after, isByValue }, rows: known, mergedByName } = this
+    const isCut = known.size > limit
+    // If the server has left out counters, the place of an unanswered count among them is unknown.
+    const placed = isByValue && (isCut || after !== null)
+      ? [...known.keys()].map((name) => mergedByName.get(name)).filter((row) => row !== undefined).sort((a, b) =>
+        this.compare(a, b)
+      )
+      : this.merged
+    const start = after === null ? 0 : countBefore(placed, (row) => compareIn(selection, this.positionOf(row), after) <= 0)
+    const rows = placed.slice(start, start + limit).map((row) => this.positionOf(row))
+    const last = isCut || placed.length > start + limit ? rows.at(-1) : undefined
+    return { rows, next: last === undefined ? null : cursorOf(last, isByValue) }
+  }
 }

@@ -10,6 +10,7 @@ import { Shown } from '../../../lib/base/inspectable.js'
 import { runUnnested } from '../../../lib/base/non-reentrant.js'
 import { checkKeys } from '../../../lib/base/check-keys.js'
 import { parseJson } from '../../../lib/base/parse-json.js'
+import { byText } from '../../../lib/base/query.js'
 import { primitiveOf, readingOf } from '../../../lib/base/reading.js'
 import { checkName } from './argument-checks.js'
 import type { PendingWriteIndex, Write } from './pending-writes.js'
@@ -68,8 +69,10 @@ export class Value<T> extends Shown {
   protected readonly rows = new Map<string, Row>()
   /** The last stamps of registers with unanswered writes. An older write stays hidden when its row leaves a list. */
   private readonly stamps = new Map<string, number>()
-  /** The server's rows with the unanswered writes applied, sorted by name. */
+  /** The server's rows with the unanswered writes applied, sorted by `compare`. */
   protected merged: Row[] = []
+  /** @internal The same rows, by name. */
+  protected readonly mergedByName = new Map<string, Row>()
   /** The names whose rows are outdated in `merged`; null if all may be. */
   private outdated: Set<string> | null = null
   private readonly listeners = new Set<() => void>()
@@ -252,21 +255,36 @@ export class Value<T> extends Shown {
     return this.cached?.text
   }
 
+  /** @internal The order of `merged`. Only rows of the same name are equal. */
+  protected compare(a: Row, b: Row): number {
+    return byText(a[0], b[0])
+  }
+
   private mergeAll(): void {
     if (this.topic === null) return
     const [[kind, prefix], { rows, context: { pending } }] = [this.topic, this]
     const written = this.isList ? [...pending.names(kind)].filter((name) => name.startsWith(prefix)) : [prefix]
-    const names = [...new Set([...rows.keys(), ...written])].sort()
-    this.merged = names.map((name) => pending.apply(kind, name, this.rowOf(name))).filter(hasValue)
+    this.mergedByName.clear()
+    this.merged = [...new Set([...rows.keys(), ...written])].map((name) => this.merge(name)).filter(hasValue)
+      .sort((a, b) => this.compare(a, b))
     this.outdated = new Set()
   }
 
   /** Updates one row, so that a long list is not sorted for each write and each answer. */
   private mergeOne(name: string): void {
-    const [[kind], { merged }] = [this.topic as Topic, this]
-    const at = countBefore(merged, ([other]) => other < name)
-    const row = this.context.pending.apply(kind, name, this.rowOf(name))
-    merged.splice(at, merged[at]?.[0] === name ? 1 : 0, ...[row].filter(hasValue))
+    const { merged, mergedByName } = this
+    const placeOf = (row: Row): number => countBefore(merged, (other) => this.compare(other, row) < 0)
+    const [old, row] = [mergedByName.get(name), this.merge(name)]
+    if (old !== undefined) merged.splice(placeOf(old), 1)
+    if (hasValue(row)) merged.splice(placeOf(row), 0, row)
+  }
+
+  /** Applies the unanswered writes to a name's row, and notes the result in `mergedByName`. */
+  private merge(name: string): Row | undefined {
+    const row = this.context.pending.apply((this.topic as Topic)[0], name, this.rowOf(name))
+    if (hasValue(row)) this.mergedByName.set(name, row)
+    else this.mergedByName.delete(name)
+    return row
   }
 }
 

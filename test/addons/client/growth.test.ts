@@ -58,6 +58,27 @@ test('does as much for a write to a watched query by name after 1,000 offline wr
   t.end()
 })
 
+test('does as much for a write to a watched query by value after 1,000 offline writes as after 100', async (t) => {
+  for (const known of [[], ['a', 'b', 'c', 'd']]) {
+    const visits: number[] = []
+    for (const count of [100, 1_000]) {
+      const world = new World()
+      const [{ node: { store } }, page] = [world.server('a'), world.page()]
+      for (const name of known) store.counter(name).increment(5_000)
+      const query = page.watch(page.client.query({ kind: 'counter', order: 'value', descending: true, limit: 2 }))
+      await world.run(500)
+      page.isOffline = true
+      page.dispatch('offline')
+      for (let i = 1; i <= count; i += 1) page.client.counter(`n${i}`).increment(i)
+      const [first, second] = query.value.rows.map(({ name }) => name)
+      visits.push(visitsOf(() => page.client.counter(first as string).decrement(5_000)))
+      t.deepEqual(query.value.rows.map(({ name }) => name), [second, known.length > 0 ? 'c' : `n${count - 2}`])
+    }
+    const [few = 0, many = 0] = visits
+    t.ok(many < 1.5 * few, `${few} and ${many} visits beside ${known.length} counters of the server`)
+  }
+})
+
 test('shows each page of a query by name, in both directions, when all its rows are unanswered writes', (t) => {
   const page = new World().page({ route: () => undefined })
   const names = [...'abcdefghi']
