@@ -32,6 +32,8 @@ export class OutboxStorage {
   #saving = 0
   /** The version of the outbox at the last save; -1 if a save is due in any case. */
   #version = 0
+  /** The version of the outbox at which an offline page tries a failed save again. */
+  #retryVersion = 0
   #records!: KeptWrites
   /** Resolves when the writes that this page has left are stored, or are back in the outbox. */
   #left: Promise<unknown> | undefined
@@ -98,25 +100,31 @@ export class OutboxStorage {
   /**
    * Stores the outbox if it has changed. Waits for a running save, unless `isLast`.
    *
-   * If that fails, it deletes the old record, and the client goes on without one. If that fails too,
-   * the next call tries again.
+   * If that fails, it deletes the old record, the client goes on without one, and the next call tries again.
+   * Each such try has to write the whole outbox. So an offline page, where nothing waits for the save,
+   * first lets an eighth of the outbox change.
    */
-  async save(isLast: boolean): Promise<void> {
+  async save(isLast: boolean, isOffline: boolean): Promise<void> {
     const [records, { outbox }] = [this.#records, this]
-    if (this.#version === outbox.version || (this.#saving > 0 && !isLast)) return
+    const isEarly = this.#saving > 0 || (isOffline && outbox.version < this.#retryVersion)
+    if (this.#version === outbox.version || (isEarly && !isLast)) return
     const hasWrites = outbox.hasKept
     this.#version = outbox.version
+    this.#retryVersion = outbox.version + Math.floor(outbox.index.size / 8)
     this.#saving += 1
     const isSaved = await records.save().then(() => {
       if (hasWrites) this.#hasFailed = false
+      this.#retryVersion = 0
       return true
-    }, (cause: unknown) => {
+    }, async (cause: unknown) => {
       this.#report(cause)
-      return !records.isClosed && records.erase().then(() => true, () => false)
+      if (!records.isClosed) await records.erase().catch(() => {})
+      return false
     })
     this.#saving -= 1
     this.events.saved()
-    if (!isSaved) this.#version = -1
+    // If that has begun another save, each failure would begin the next one.
+    if (!isSaved && this.#saving === 0) this.#version = -1
   }
 
   /**

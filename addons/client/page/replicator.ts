@@ -272,7 +272,7 @@ export class Replicator implements ValueContext {
     if (!this.#isActive) return
     const isLast = this.#state === 'leaving'
     this.#send(isLast)
-    if (this.#isActive) void this.#outboxStorage?.save(isLast)
+    if (this.#isActive) void this.#outboxStorage?.save(isLast, !this.link?.hello)
     if (this.link?.hello) this.#review()
   }
 

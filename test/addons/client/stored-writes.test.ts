@@ -35,6 +35,61 @@ test('stores each offline note a few times at most, until the server has confirm
   t.deepEqual([sent.every((value) => value === note), storage.size], [true, 0])
 })
 
+for (const fails of ['put', 'always'] as const) {
+  const when = fails === 'put' ? 'the quota is full' : 'the disk fails'
+
+  test(`tries to store each offline note a few times at most while ${when}, and stores all afterwards`, async (t) => {
+    const world = new World()
+    const storage = Object.assign(world.storage(), { fails })
+    const page = offlinePage(world, storage)
+    const write = async (from: number, to: number): Promise<void> => {
+      for (let i = from; i < to; i += 1) {
+        page.client.register(`note/${i}`).write(note)
+        await world.run(20)
+      }
+    }
+    await write(0, 400)
+    t.ok(storage.written < 400 * 12 * note.length, `${storage.written} characters`)
+    Object.assign(storage, { fails: 'never' })
+    await write(400, 450)
+    t.deepEqual([storage.writes.flat().length, page.told('error')], [450, ['error ERR_DISK']])
+  })
+
+  test(`does not repeat a failed save without a reason while ${when}`, async (t) => {
+    const world = new World()
+    const storage = Object.assign(world.storage(), { fails })
+    const page = offlinePage(world, storage)
+    await world.run(100)
+    page.isOffline = true
+    page.dispatch('offline')
+    for (let i = 0; i < 2; i += 1) {
+      page.client.register(`note/${i}`).write(note)
+      await world.run(0)
+    }
+    await world.run(1_000)
+    t.ok(storage.written < 10 * note.length, `${storage.written} characters`)
+  })
+
+  test(`stores its writes when it connects or is left, after a time in which ${when}`, async (t) => {
+    for (const isLeft of [false, true]) {
+      const world = new World()
+      const [server, storage] = [world.server('a'), world.storage()]
+      const page = offlinePage(world, storage)
+      for (let i = 0; i < 100; i += 1) {
+        if (i === 98) storage.fails = fails
+        page.client.counter('x').increment()
+        await world.run(20)
+      }
+      storage.fails = 'never'
+      page.options.route = () => server
+      if (isLeft) await page.hide('gone').then(() => world.page({ storage }))
+      else page.client.reconnect()
+      await world.run(3_000)
+      t.deepEqual([server.counter('x'), storage.size], [100, 0])
+    }
+  })
+}
+
 test('does not store the earlier notes again when each page adds one', async (t) => {
   const world = new World()
   const storage = world.storage()
