@@ -32,8 +32,8 @@ export class OutboxStorage {
   #saving = 0
   /** The version of the outbox at the last save; -1 if a save is due in any case. */
   #version = 0
-  /** The version of the outbox at which an offline page tries a failed save again. */
-  #retryVersion = 0
+  /** An offline page tries a failed save again at this version of the outbox, or from this time on. */
+  #retry = { version: 0, at: 0 }
   #records!: KeptWrites
   /** Resolves when the writes that this page has left are stored, or are back in the outbox. */
   #left: Promise<unknown> | undefined
@@ -102,19 +102,19 @@ export class OutboxStorage {
    *
    * If that fails, it deletes the old record, the client goes on without one, and the next call tries again.
    * Each such try has to write the whole outbox. So an offline page, where nothing waits for the save,
-   * first lets an eighth of the outbox change.
+   * first lets a second pass, or an eighth of the outbox change.
    */
   async save(isLast: boolean, isOffline: boolean): Promise<void> {
     const [records, { outbox }] = [this.#records, this]
-    const isEarly = this.#saving > 0 || (isOffline && outbox.version < this.#retryVersion)
+    const isEarly = this.#saving > 0 || (isOffline && outbox.version < this.#retry.version && this.time.now() < this.#retry.at)
     if (this.#version === outbox.version || (isEarly && !isLast)) return
     const hasWrites = outbox.hasKept
     this.#version = outbox.version
-    this.#retryVersion = outbox.version + Math.floor(outbox.index.size / 8)
+    this.#retry = { version: outbox.version + Math.floor(outbox.index.size / 8), at: this.time.now() + 1_000 }
     this.#saving += 1
     const isSaved = await records.save().then(() => {
       if (hasWrites) this.#hasFailed = false
-      this.#retryVersion = 0
+      this.#retry.version = 0
       return true
     }, async (cause: unknown) => {
       this.#report(cause)

@@ -55,6 +55,19 @@ for (const fails of ['put', 'always'] as const) {
     t.deepEqual([storage.writes.flat().length, page.told('error')], [450, ['error ERR_DISK']])
   })
 
+  test(`stores all notes at the user's next write, after a time in which ${when}`, async (t) => {
+    const world = new World()
+    const storage = Object.assign(world.storage(), { fails })
+    const page = offlinePage(world, storage)
+    for (let i = 0; i < 100; i += 1) page.client.register(`note/${i}`).write(note)
+    await world.run(1_100)
+    Object.assign(storage, { fails: 'never' })
+    await world.run(1_100)
+    page.client.register('note/last').write(note)
+    await world.run(20)
+    t.equal(storage.writes.flat().length, 101)
+  })
+
   test(`does not repeat a failed save without a reason while ${when}`, async (t) => {
     const world = new World()
     const storage = Object.assign(world.storage(), { fails })
