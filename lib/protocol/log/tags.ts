@@ -14,23 +14,23 @@ export function tagFor(start: number, seq: number): string {
 const [zero, atSign] = [0x30, 0x40]
 
 /** A write asks several times about one part. */
-const last = { tag: '', start: 0, part: '', place: '' }
+const last = { tag: '', dated: '', start: 0, part: '', place: '' }
 
 /** The start that a whole tag tells; 0 for any other text. */
 export function startInTag(tag: string): number {
-  if (tag === last.tag) return last.start
-  if (!/^@[1-9]\d{0,14}\.[1-9]\d{0,15}$/.test(tag)) return 0
-  last.tag = tag
-  return last.start = startIn(tag)
+  if (tag !== last.tag && !/^@[1-9]\d{0,14}\.[1-9]\d{0,15}$/.test(tag)) return 0
+  return startIn(last.tag = tag)
 }
 
 /** The start at the beginning of a part; 0 if it has none. The rest of the tag is not checked, so this reads a box's part too. */
 export function startIn(part: string): number {
+  if (part === last.dated) return last.start
   if (!hasTag(part)) return 0
   // `parseInt` would take several times as long.
   let start = 0
   for (let i = 1, digit = 0; i <= 16 && digit >= 0 && digit <= 9; digit = part.charCodeAt(i++) - zero) start = 10 * start + digit
-  return start
+  last.dated = part
+  return last.start = start
 }
 
 /** A set's part without its tag: `=` and an element, or the empty text for a clear. */
