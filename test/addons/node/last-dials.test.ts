@@ -116,6 +116,15 @@ for (const [sort, jobOf] of Object.entries(sorts)) {
     t.deepEqual(outcomes, [['server'], 'ERR_CLOSED'])
   })
 
+  test(`${sort} names all servers in a pending settled when they answer during its close`, async (t) => {
+    const network = networkOf()
+    for (const host of ['left', 'right']) await serverOf(t, network, host)
+    const job = jobOf(t, network, ['memory://left', 'memory://right'])
+    job.store.counter('calls').increment()
+    const [hosts] = await Promise.all([job.store.settled(), job.close()])
+    t.deepEqual(hosts.sort(), ['left', 'right'])
+  })
+
   test(`${sort} dials once more when it closes during a backoff`, async (t) => {
     const [network, warnings] = [networkOf(), warningsIn(t)]
     const job = jobOf(t, network, ['memory://server'])

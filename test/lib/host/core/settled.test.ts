@@ -350,3 +350,17 @@ test('does not count a filtered peer that refuses the write', async (t) => {
   for (const name of ['a', 'a', 'b']) hub.counter(name).increment()
   t.equal(await outcomeOf(clock, hub.settled({ timeoutMs: 20_000 }), 21_000), 'ERR_TIMEOUT')
 })
+
+test('rejects at the close when an expected host has acknowledged and left before the call', async (t) => {
+  const clock = new Clock()
+  const store = storeAt(clock, 'a', { expect: ['east'] })
+  const [east, west] = storesAt(clock, 'east', 'west')
+  for (const peer of [east, west]) link(store, peer)
+  store.counter('calls').increment()
+  await msUntil(clock, store.settled())
+  await msUntil(clock, east.close())
+  const outcome = store.settled().catch(codeOf)
+  t.equal(await msUntil(clock, outcome), 1_000, 'it waits for the host to return')
+  await msUntil(clock, store.close())
+  t.equal(await outcome, 'ERR_CLOSED')
+})
