@@ -60,27 +60,52 @@ export type Notes = {
   readonly resent: readonly [peer: string, minute: number] | null
   /** Some writes that the member refuses, because their stamps are in its future. */
   readonly early: readonly (readonly [id: string, seq: Seq])[]
+  /** See partial-values.ts. */
+  readonly hasPartial: boolean
 }
 
 /** `last` is the seq of the author's last write that is no anchor. */
 export type Anchor = Holdings & Notes & { readonly author: Author; readonly seq: Seq; readonly last: Seq }
 
+/** The content of an anchor that only carries a note. No member has its mark. */
+export const blankAnchor: Holdings & Notes = {
+  mark: '-',
+  forever: '',
+  ladder: null,
+  cells: 0,
+  unanchored: [],
+  kinds: null,
+  base: null,
+  suspicion: null,
+  resent: null,
+  early: [],
+  hasPartial: false
+}
+
 /**
  * The body of an anchor at `seq`. It has the distance to `last`, which stays right if the writes
  * move to a new author.
  */
-export function bodyOf(seq: Seq, last: Seq, holdings: Holdings, { base, suspicion, resent, early }: Notes): string {
+export function bodyOf(seq: Seq, last: Seq, holdings: Holdings, notes: Notes): string {
+  const { base, suspicion, resent, early, hasPartial } = notes
   const { mark, forever, unanchored, ladder, cells, kinds } = holdings
-  const notes = [base && [seq - base.last, base.forever, base.ladder], suspicion, resent, early.length > 0 ? early : null, kinds]
-  while (notes.at(-1) === null) notes.pop()
+  const rest = [
+    base && [seq - base.last, base.forever, base.ladder],
+    suspicion,
+    resent,
+    early.length > 0 ? early : null,
+    kinds,
+    hasPartial || null
+  ]
+  while (rest.at(-1) === null) rest.pop()
   // Two places are unused. They stay, because stored anchors have the later fields behind them.
-  return JSON.stringify([seq - last, mark, forever, 0, '', unanchored, ladder, cells, ...notes])
+  return JSON.stringify([seq - last, mark, forever, 0, '', unanchored, ladder, cells, ...rest])
 }
 
 /** Returns undefined for a body that is no anchor. Later versions may add fields. */
 function anchorOf({ author, seq, body }: Change): Anchor | undefined {
   const fields = parseJson(body as string)
-  const [back, mark, forever, , , unanchored, ladder, cells, base, suspicion, resent, early, kinds] = itemsOf(fields)
+  const [back, mark, forever, , , unanchored, ladder, cells, base, suspicion, resent, early, kinds, partial] = itemsOf(fields)
   if (!isCount(back) || !Array.isArray(unanchored) || !unanchored.every(isTextAndCount)) return undefined
   if (typeof mark !== 'string' || typeof forever !== 'string') return undefined
   return {
@@ -96,7 +121,8 @@ function anchorOf({ author, seq, body }: Change): Anchor | undefined {
     suspicion: suspicionOf(itemsOf(suspicion)),
     resent: isTextAndCount(resent) ? resent : null,
     early: itemsOf(early).filter(isTextAndCount),
-    kinds: kindsOf(itemsOf(kinds))
+    kinds: kindsOf(itemsOf(kinds)),
+    hasPartial: partial === true
   }
 }
 

@@ -15,12 +15,13 @@ import { anchorKind } from '../../../lib/protocol/replica/name-visibility.js'
 import type { Parsed } from '../../../lib/protocol/wire/parse.js'
 import type { PubGauge } from '../pub-gauge.js'
 import { SupersededBoxes } from '../superseded-boxes.js'
-import { anchorName, anchorsIn, bodyOf } from './anchor.js'
+import { anchorName, anchorsIn, blankAnchor, bodyOf, ownAnchorOf, type Holdings, type Notes } from './anchor.js'
 import { AnchorComparison, type Difference } from './comparison.js'
 import { refusedAsEarly } from './future-stamp-notices.js'
 import { RepairExchange } from './repair-exchange.js'
 import type { UntrustedPubRules } from './untrusted-pub-rules.js'
 import { OfflineWrites, type Estimate } from './offline-writes.js'
+import { PartialValues } from './partial-values.js'
 import { RepairPlan } from './repair-plan.js'
 import { quietMs, AnchorDelay } from './anchor-delay.js'
 
@@ -29,6 +30,8 @@ type Link = {
   readonly exchange: RepairExchange
   readonly gauge: PubGauge
   readonly superseded: SupersededBoxes
+  /** When the session began. */
+  readonly beganAt: number
 }
 
 export class Anchors {
@@ -36,6 +39,7 @@ export class Anchors {
   readonly #links = new WeakMap<Session, Link>()
   readonly #offline: OfflineWrites
   readonly #plan: RepairPlan
+  readonly #partial: PartialValues
   readonly #delay: AnchorDelay
   readonly #alarm: Alarm
   readonly #slicer: Slicer
@@ -56,6 +60,7 @@ export class Anchors {
     this.#names = replica.nameRules as UntrustedPubRules
     this.#offline = new OfflineWrites(replica)
     this.#plan = new RepairPlan(anchorsIn(replica.log).get(replica.own))
+    this.#partial = new PartialValues(replica, () => this.#notePartial())
     this.#delay = new AnchorDelay(replica)
     this.#slicer = slicerIn(core.time)
     this.#alarm = alarmOf(core.time, () => this.#run(this.#lookIfQuiet()), true)
@@ -74,8 +79,14 @@ export class Anchors {
   /** Call for each new session, before its first frame. */
   watch(session: Session, gauge: PubGauge): void {
     const superseded = new SupersededBoxes(session, gauge)
-    const exchange = new RepairExchange(session, superseded, () => this.#coverWrites(), () => this.#run(this.#arrive(link)))
-    const link: Link = { session, exchange, gauge, superseded }
+    const exchange = new RepairExchange(
+      session,
+      this.#partial,
+      superseded,
+      () => this.#coverWrites(),
+      () => this.#run(this.#arrive(link))
+    )
+    const link: Link = { session, exchange, gauge, superseded, beganAt: session.replica.clock() }
     this.#links.set(session, link)
   }
 
@@ -89,10 +100,10 @@ export class Anchors {
     return this.#isLookDue || this.#synced.some(({ exchange }) => exchange.isUnderWay)
   }
 
-  /** Whether this member owes no anchor, and none differs. It takes no long turn after `ready`. */
+  /** Whether this member owes no anchor, none differs, and no value is partial. It takes no long turn after `ready`. */
   get isSettled(): boolean {
     const found = atOnce(this.#compare())
-    return !found.hasWritten && !found.owesAnswer && !found.lacksAnchor && found.differing.length === 0
+    return !found.hasWritten && !found.owesAnswer && !found.lacksAnchor && found.differing.length === 0 && this.#partial.isEmpty
   }
 
   /** Counts the checksums in slices. */
@@ -116,12 +127,20 @@ export class Anchors {
     if (own.held.have > 0 && nameRules.lastWrite === own.held.have) this.write(atOnce(this.#compare()))
   }
 
+  /** Repeats this host's anchor with the new note. One with the present checksums would make the others repair too. */
+  #notePartial(): void {
+    this.#coverWrites()
+    const own = ownAnchorOf(this.core.replica)
+    if (own?.hasPartial !== !this.#partial.isEmpty) this.#store(own ?? blankAnchor, own ?? blankAnchor)
+  }
+
   #take(change: Change): void {
     const { name, from } = change
     const isAnchor = name.kind === anchorKind
     if (isAnchor && from === 0) return
     // Stores may still write while the core closes.
     if (this.core.isClosed) return from === 0 ? this.close() : undefined
+    this.#noteCatchUp(change)
     if (this.canDefer(change)) {
       this.#delay.noteTransient()
       if (from === 0) this.#lookAfterDeferral()
@@ -130,6 +149,12 @@ export class Anchors {
     if (isAnchor) this.#matchSoon()
     else if (from === 0) this.#noteWrite(burstNow(this.core.time))
     this.#stir(isAnchor)
+  }
+
+  #noteCatchUp({ name, from }: Change): void {
+    const session = name.expiry === null ? undefined : this.core.replica.sessions.of(from)
+    const link = session?.synced === false && session.sends ? this.#links.get(session) : undefined
+    if (link !== undefined) this.#partial.take(name, link.beganAt)
   }
 
   #noteWrite(now: number): void {
@@ -181,9 +206,9 @@ export class Anchors {
     this.#plan.note(found)
     if (estimate === null || found.others.length > 0) link.exchange.take(this.differencesFor(link, found))
     else this.#repairBy(estimate, link, found)
-    // A name may have been extended after this host dropped it, although no anchor can show that.
+    // A name may have been extended after this host or the pub dropped it, although no anchor can show that.
     const hasCompared = found.alike.some(({ ladder }) => ladder !== null) || estimate?.hasLadder === true
-    if (!hasCompared && !link.exchange.isUnderWay) link.exchange.begin('arrived')
+    if (!link.exchange.isUnderWay) link.exchange.begin(hasCompared ? 'partial' : 'arrived')
     link.exchange.noteCompared()
   }
 
@@ -192,7 +217,7 @@ export class Anchors {
     if (scope === 'expiring' && !link.exchange.begin(scope)) scope = estimate.isExact ? 'all' : null
     if (scope === 'all') link.exchange.begin(scope)
     // The next member compares with this anchor, however short this visit is.
-    if (found.lacksAnchor && scope === null) this.write(found)
+    if (found.lacksAnchor && scope === null && this.#partial.isEmpty) this.write(found)
     if (scope === 'all') this.core.replica.listener.differ(link.session, 1)
   }
 
@@ -293,9 +318,14 @@ export class Anchors {
     if (!replica.isWritable) return
     const { suspicion, resent } = this.#plan
     const base = this.#synced.length === 0 ? this.#offline.begin(found) : null
-    const notes = { base, suspicion, resent, early: refusedAsEarly(replica) }
-    const body = bodyOf(replica.nextSeq, replica.nameRules.lastWrite, found.holdings, notes)
     this.#delay.noteOwnAnchor()
+    this.#store(found.holdings, { base, suspicion, resent, early: refusedAsEarly(replica) })
+  }
+
+  #store(holdings: Holdings, notes: Omit<Notes, 'hasPartial'>): void {
+    const { replica } = this.core
+    if (!replica.isWritable) return
+    const body = bodyOf(replica.nextSeq, replica.nameRules.lastWrite, holdings, { ...notes, hasPartial: !this.#partial.isEmpty })
     replica.write(replica.kind(anchorKind), anchorName, '', null, body)
   }
 }

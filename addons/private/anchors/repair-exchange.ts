@@ -13,15 +13,19 @@ import type { Session } from '../../../lib/protocol/sync/session.js'
 import type { Ask } from '../../../lib/protocol/wire/message.js'
 import type { SupersededBoxes } from '../superseded-boxes.js'
 import type { Difference } from './comparison.js'
+import type { Address, PartialValues } from './partial-values.js'
 
-/** The authors in one request. */
-const authorsMax = 256
+/** The authors, or the names, in one request. */
+const portionMax = 256
 
-/** The most cells in an exchange of the names that expire. */
+/** The most cells in an exchange of the names that expire, apart from the partial values. */
 const expiringCellsMax = 256
 
-/** All changes, those of all expiring names, or those of the expiring names that this session has brought. */
-export type Scope = 'all' | 'expiring' | 'arrived'
+/**
+ * All changes, those of all expiring names, those of the expiring names that this session has brought, or
+ * only those of the `PartialValues`. Each scope includes the partial values.
+ */
+export type Scope = 'all' | 'expiring' | 'arrived' | 'partial'
 
 export class RepairExchange {
   /** The end of the log when the session began. */
@@ -36,10 +40,18 @@ export class RepairExchange {
   #scope: Scope | null = null
   /** What is still to be requested. */
   #authors: Author[] = []
-  #names: [kind: string, text: string][] = []
+  #names: Address[] = []
+  /** The partial values that are whole at the end of the exchange. */
+  #awaited: Address[] = []
 
   /** `onGreet` is called before the peer's first change, and `onSync` when the session is in sync. */
-  constructor(private readonly session: Session, superseded: SupersededBoxes, onGreet: () => void, onSync: () => void) {
+  constructor(
+    private readonly session: Session,
+    private readonly partial: PartialValues,
+    superseded: SupersededBoxes,
+    onGreet: () => void,
+    onSync: () => void
+  ) {
     this.#beganAt = session.replica.log.end
     const audit: SessionAudit = {
       ...noAudit,
@@ -87,14 +99,15 @@ export class RepairExchange {
     return this.#scope !== null
   }
 
-  /** Returns false, and does nothing, if the session cannot send, or the expiring names are none or too many. */
+  /** Returns false, and does nothing, if the session cannot send, or the scope's names are none or too many. */
   begin(scope: Scope): boolean {
     const { session, session: { replica } } = this
     if (!session.sends) return false
     if (scope === 'all') this.#authors = [...replica.log.everyAuthor()]
-    else this.#names = this.expiringNames(scope).map(({ kind, text }) => [kind, text])
+    else this.#names = this.namesIn(scope)
     if (!this.#hasRequests) return false
     this.#scope = scope
+    this.#awaited = this.partial.addresses
     session.repeats.allowResend()
     session.wake()
     return true
@@ -106,6 +119,7 @@ export class RepairExchange {
     const scope = this.#scope
     if (scope === null || this.#hasRequests || (receives && !isAckAnswered)) return null
     this.#scope = null
+    this.partial.noteWhole(this.#awaited.splice(0))
     // A pub that lacked a change has forgotten all claims about its author.
     for (const author of log.everyAuthor()) if (author.series.size > 0) ackSender.restate(author)
     this.session.checkSync()
@@ -133,18 +147,28 @@ export class RepairExchange {
   }
 
   /** A request names only what the peer could get by asking for all changes. */
-  private expiringNames(scope: Scope): Name[] {
-    const { withholds, replica: { log, limits } } = this.session
-    const names: Name[] = []
-    let left = Math.min(expiringCellsMax, limits.asksMax)
-    const readable = withholds ? [] : log.names
-    for (const name of scope === 'arrived' ? this.#arrivedNames() : readable) {
+  private namesIn(scope: Exclude<Scope, 'all'>): Address[] {
+    const { withholds, number, replica: { log } } = this.session
+    if (scope === 'partial') {
+      const isFromPeer = (address: Address): boolean =>
+        log.names.find(...address)?.cells().some(({ from }) => from === number) === true
+      return this.partial.addresses.filter((address) => !withholds || isFromPeer(address))
+    }
+    if (scope === 'expiring') return this.#expiringIfFew(withholds ? [] : log.names)
+    const names = [...this.#expiringIfFew(this.#arrivedNames()), ...this.namesIn('partial')]
+    return [...new Map(names.map((address) => [address.join(' '), address])).values()]
+  }
+
+  #expiringIfFew(names: Iterable<Name>): Address[] {
+    const addresses: Address[] = []
+    let left = expiringCellsMax
+    for (const name of names) {
       if (endsAt(name) === Infinity || name.isEmpty || isHiddenKind(name.kind)) continue
       left -= name.someCells(left + 1).length
       if (left < 0) return []
-      names.push(name)
+      addresses.push([name.kind, name.text])
     }
-    return names
+    return addresses
   }
 
   /** A host that began with nothing has dropped nothing. */
@@ -162,9 +186,9 @@ export class RepairExchange {
   /** The requests go first, so that both directions work at the same time. */
   #nextRequest(): Ask | null {
     if (!this.#hasRequests) return null
-    const { receives, sender, replica: { log } } = this.session
-    const entries = this.#authors.splice(0, authorsMax).map((author) => ({ author, have: 0, ranges: [] }))
-    const names = this.#names.splice(0)
+    const { receives, sender, replica: { log, limits } } = this.session
+    const entries = this.#authors.splice(0, portionMax).map((author) => ({ author, have: 0, ranges: [] }))
+    const names = this.#names.splice(0, Math.min(portionMax, limits.asksMax))
     for (const { author } of entries) sender.backlog.ask(author, new SeqSet())
     for (const name of names.flatMap((one) => log.names.find(...one) ?? [])) sender.backlog.resendName(name)
     sender.ackSender.oweClaim()

@@ -6,7 +6,7 @@ import type { RoomJournals } from '../../../addons/entries/rooms.js'
 import { Chance } from '../../../addons/sim/chance.js'
 import { connectionOf } from '../../addons/client/wire.js'
 import { World as Pages, type Page } from '../../addons/client/world.js'
-import { Wire } from '../../addons/rooms/world/wire.js'
+import { Wire, type WireOptions } from '../../addons/rooms/world/wire.js'
 import { journalsInMemory } from '../world/journals.js'
 import { minute, second, WorldTime } from '../world/time.js'
 import type { Product, Running, Sort } from './hosts.js'
@@ -40,6 +40,8 @@ export class Fleet {
   readonly errors: unknown[] = []
   /** The changes that the wires have carried. */
   changes = 0
+  /** The speed of the wires that are made from now on. */
+  line: Pick<WireOptions, 'latencyMs' | 'bytesPerMs'> = {}
   readonly #pages: Pages
   readonly #chance: Chance
   #wires: { wire: Wire; ends: Host[] }[] = []
@@ -72,6 +74,11 @@ export class Fleet {
 
   get hub(): Host {
     return this.hosts[0] as Host
+  }
+
+  /** The bytes that the latest wire has delivered. */
+  get lastWireBytes(): number {
+    return this.#wires.at(-1)?.wire.bytes ?? 0
   }
 
   async start(host: Host): Promise<void> {
@@ -179,7 +186,11 @@ export class Fleet {
         if (/"k":"-?(counter|set|register)"/.test(JSON.stringify(frame ?? null))) this.changes += 1
         cb(end, frame)
       })
-    const wire = new Wire(this.time.clock, endOf(ends[0], ends[1]), endOf(ends[1], ends[0]), { toServer: count, toClient: count })
+    const wire = new Wire(this.time.clock, endOf(ends[0], ends[1]), endOf(ends[1], ends[0]), {
+      ...this.line,
+      toServer: count,
+      toClient: count
+    })
     this.#wires.push({ wire, ends })
   }
 }

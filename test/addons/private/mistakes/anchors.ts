@@ -78,7 +78,7 @@ export const anchorMistakes: readonly Mistake[] = [
     patches: [replace('the writing of an anchor', () =>
       function({ holdings }) {
         const { replica } = this['core']
-        const notes = { base: null, suspicion: null, resent: null, early: [] }
+        const notes = { base: null, suspicion: null, resent: null, early: [], hasPartial: false }
         replica.write(replica.kind(anchorKind), anchorName, '', null, bodyOf(replica.nextSeq, 0, holdings, notes))
       })]
   },

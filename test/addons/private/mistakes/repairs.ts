@@ -20,7 +20,7 @@ export const repairMistakes: readonly Mistake[] = [
   },
   {
     name: 'names that expire soon are not compared',
-    story: extended,
+    story: 'repairs the last heartbeat before it expires when a pub has withheld it',
     patches: [replace('the difference to an anchor', (real) =>
       function(anchor) {
         return real.call(this, { ...anchor, ladder: null })
