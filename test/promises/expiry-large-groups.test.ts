@@ -85,7 +85,10 @@ class Scene {
   /** Bob writes offline to a name that Ann has written too, so that no anchor gives an exact comparison. */
   async writeEarly(name: 'k1' | 'starts' = 'k1'): Promise<void> {
     if (name === 'k1') this.#early += 1_000
-    await this.fleet.use(this.bob, (store) => void store.counter(name).increment(1_000, name === 'k1' ? slide(store) : {}))
+    await this.fleet.use(this.bob, (store) => {
+      store.counter(name).increment(1_000, name === 'k1' ? slide(store) : {})
+      if (name === 'k1') store.set(name).add('1', slide(store))
+    })
   }
 }
 

@@ -151,10 +151,11 @@ export class Anchors {
     this.#stir(isAnchor)
   }
 
-  #noteCatchUp({ name, from }: Change): void {
+  #noteCatchUp(change: Change): void {
+    const { name, from } = change
     const session = name.expiry === null ? undefined : this.core.replica.sessions.of(from)
     const link = session?.synced === false && session.sends ? this.#links.get(session) : undefined
-    if (link !== undefined) this.#partial.take(name, link.beganAt)
+    if (link !== undefined) this.#partial.take(change, link.beganAt)
   }
 
   #noteWrite(now: number): void {

@@ -5,6 +5,7 @@
  * catch-up, the extension may come many frames later. No anchor need show the loss, so the member asks for
  * each such value again. Until the answer has come, its anchor has a note, which outlasts a restart.
  */
+import type { Change } from '../../../lib/protocol/log/change.js'
 import { isMarkerKind } from '../../../lib/protocol/log/marker-names.js'
 import type { Expiry } from '../../../lib/protocol/log/name-expiry.js'
 import type { Name } from '../../../lib/protocol/log/names.js'
@@ -33,9 +34,10 @@ export class PartialValues {
   }
 
   /** Call for each change of a catch-up that began at `beganAt`. */
-  take(name: Name, beganAt: number): void {
+  take({ name, arrival }: Change, beganAt: number): void {
     const { isEmpty } = this
-    this.#addIfPartial(name, beganAt)
+    // A change that joins an earlier use to the value revives that use.
+    this.#addIfPartial(name, name.expiry?.notes.oldCellArrival === arrival ? 0 : beganAt)
     if (isEmpty !== this.isEmpty) this.onTurn()
   }
 
