@@ -12,11 +12,11 @@ export class Repeats {
   /** By the arrival of a repeat, the arrival of the change that it first repeated. */
   private origins: BoundedMap<number, number> | null = null
 
-  /** Call it before the change that gets `arrival` overwrites `cell`. */
-  note(cell: Change, arrival: number): void {
-    const origin = this.originOf(cell) ?? cell.arrival
+  /** Call it before the change that gets `arrival` overwrites `cell`. A cell's first change is its own origin. */
+  note(cell: Change | undefined, arrival: number): void {
+    const origin = cell === undefined ? arrival : this.originOf(cell) ?? cell.arrival
     this.origins ??= new BoundedMap(repeatsMax)
-    this.origins.delete(cell.arrival)
+    if (cell !== undefined) this.origins.delete(cell.arrival)
     this.origins.set(arrival, origin)
   }
 

@@ -260,6 +260,7 @@ const inner = new Set([
   'tooManyAuthors',
   'addAt',
   'tryClear',
+  'partAt',
   'take',
   'sweep',
   'writeCompaction',
