@@ -3,7 +3,7 @@
  *
  * Change this construction only after a fresh review: stored boxes and their names depend on it.
  */
-import { startInTag } from '../../lib/protocol/log/tags.js'
+import { placeOf } from '../../lib/protocol/log/tags.js'
 import { parseJson } from '../../lib/base/parse-json.js'
 import { bytesOf } from '../../lib/base/utf8.js'
 import type { Expire } from '../../lib/protocol/log/expire-time.js'
@@ -30,10 +30,13 @@ export class Boxes {
     return this.cipher.hash(JSON.stringify([kind, name]))
   }
 
-  /** Equal for all changes of a part, so that a pub keeps only each author's latest. A clear has no element to hide. */
+  /** Equal for all changes of a part, so that a pub keeps only each author's latest. A set's tag keeps its seq, and gets its start from the caller. */
   partOf(kind: string, name: string, part: string): Soon<string> {
-    if (kind === 'set' && startInTag(part) > 0) return part.slice(part.indexOf('.') + 1)
-    return part === '' ? '' : this.cipher.hash(JSON.stringify([kind, name, part]))
+    const place = kind === 'set' ? placeOf(part) : part
+    const hash = place === '' ? '' : this.cipher.hash(JSON.stringify([kind, name, place]))
+    if (place === part) return hash
+    const seq = part.slice(part.indexOf('.') + 1, part.length - place.length)
+    return after(hash, (hashed) => (hashed === '' ? seq : `${seq}=${hashed}`))
   }
 
   seal(content: Content, fields: ClearFields): Soon<string> {

@@ -24,14 +24,14 @@ export class CellIndex {
   /** For each place: the row of its cell, or the rows by `keyOf` if it has several. */
   private readonly byPlace = new Map<string, number | Map<Author | string, number>>()
 
-  constructor(private readonly cells: Cells, private readonly isSet: boolean) {}
+  constructor(private readonly cells: Cells, private readonly hasPlaces: boolean) {}
 
   find(author: Author, part: string): Cell | undefined {
     const place = this.placeOf(part)
     const entry = this.byPlace.get(place)
     const row = typeof entry === 'object' ? entry.get(keyOf(author, part, place)) : entry
     const cell = row === undefined ? undefined : this.cells.at(row)
-    return cell?.author === author && (!this.isSet || cell.part === part) ? cell : undefined
+    return cell?.author === author && (!this.hasPlaces || cell.part === part) ? cell : undefined
   }
 
   add({ author, part, row }: Cell): void {
@@ -124,7 +124,7 @@ export class CellIndex {
   }
 
   private placeOf(part: string): string {
-    return this.isSet ? placeOf(part) : part
+    return this.hasPlaces ? placeOf(part) : part
   }
 }
 

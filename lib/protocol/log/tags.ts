@@ -11,7 +11,7 @@ export function tagFor(start: number, seq: number): string {
   return start === 0 ? '' : ['@', start, '.', seq].join('')
 }
 
-const [zero, atSign] = [0x30, 0x40]
+const [dot, zero, atSign] = [0x2e, 0x30, 0x40]
 
 /** A write asks several times about one part. */
 const last = { tag: '', dated: '', start: 0, part: '', place: '' }
@@ -33,13 +33,23 @@ export function startIn(part: string): number {
   return last.start = start
 }
 
-/** A set's part without its tag: `=` and an element, or the empty text for a clear. */
+/** Whether the cells of a kind are found by their place. The box of a set's cell keeps the tag, before a hashed element. */
+export function hasPlaces(kind: string): boolean {
+  return kind === 'set' || kind === 'box'
+}
+
+/** A set's part without its tag: `=` and an element, or the empty text for a clear. Other parts stay as they are. */
 export function placeOf(part: string): string {
   if (!hasTag(part)) return part
   if (part === last.part) return last.place
-  const at = part.indexOf('=')
+  let at = 1
+  while (at < part.length && isInTag(part.charCodeAt(at))) at += 1
   last.part = part
-  return last.place = at < 0 ? '' : part.slice(at)
+  return last.place = at === part.length || part[at] === '=' ? part.slice(at) : part
+}
+
+function isInTag(code: number): boolean {
+  return code === dot || (code >= zero && code <= zero + 9)
 }
 
 /** Whether a set's part has no tag, or a valid one. */

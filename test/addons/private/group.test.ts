@@ -157,7 +157,7 @@ test('gives a newcomer the names that another member has extended, and drops the
   const cyd = club.member('cyd')
   club.visit(cyd, pub)
   t.equal(cyd.names('n').filter(({ name }) => cyd.counter(name).value === 7).length, 500)
-  t.equal(pub.statistics().cells, 1_003, "with two writers' anchors, and that in which the newcomer has noted its request")
+  t.equal(pub.statistics().cells, 1_002, 'with two anchors')
 })
 
 test("shows the obstacle when the pub's clock takes a write for expired", async (t) => {

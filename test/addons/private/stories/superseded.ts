@@ -68,6 +68,10 @@ export const supersededStories = {
       return { isServed: await isServed(circle, pub) }
     }
   },
+  'forgets an element of an expiring set that was removed offline': afterWrite(
+    (store) => store.set('list').add('item', { expire: store.now() + 24 * hour }),
+    offline((store) => store.set('list').delete('item'))
+  ),
   'forgets a deleted value that would expire tomorrow': afterWrite(
     (store) => store.register('note').write('old', { expire: store.now() + 24 * hour }),
     offline(remove)

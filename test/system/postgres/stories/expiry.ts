@@ -139,7 +139,7 @@ export const expiry = {
     assert.equal(await elements(user), 'cleared,late')
     store.set('s').clear()
     await dropFirstUse(fleet, server)
-    assert.deepEqual([store.statistics().cells, await fleet.logHas('"s",""')], [1, true], 'only the table has the clear')
+    assert.deepEqual([store.statistics().cells, await fleet.logHas('},{},')], [1, true], 'only the table has the clear')
     await fleet.visit(user, server)
     assert.deepEqual([await elements(user), await elements(server), await fleet.stored()], ['late,new', 'late,new', 'late,new'])
   },
