@@ -4,9 +4,10 @@
  */
 import test, { type Test } from 'tape'
 import type { Store } from '../../index.js'
+import { Wire } from '../addons/rooms/world/wire.js'
 import { slow } from '../support/slow.js'
 import { Fleet, type Host } from './expiry/fleet.js'
-import { sorts, today } from './expiry/hosts.js'
+import { sorts, today, type Product, type Running } from './expiry/hosts.js'
 import { modes } from './world/modes.js'
 import { minute, second } from './world/time.js'
 
@@ -25,8 +26,9 @@ class Scene {
     this.#names = Array.from({ length: count }, (_, i) => `k${i}`)
   }
 
-  static async open(t: Test, count: number, sort: 'group' | 'devices' = 'group'): Promise<Scene> {
-    const fleet = new Fleet(sorts[sort], (await modes.group.rooms(1))[0] as string, 1, () => ({ product: today, aheadMs: 0 }))
+  static async open(t: Test, count: number, sort: 'group' | 'devices' = 'group', product = today): Promise<Scene> {
+    const links = { hub: [], ann: ['hub'], bob: ['hub'], carl: [] }
+    const fleet = new Fleet(sorts[sort], (await modes.group.rooms(1))[0] as string, 1, () => ({ product, aheadMs: 0 }), links)
     const scene = new Scene(fleet, count)
     for (const host of fleet.hosts) await fleet.start(host)
     fleet.connect(scene.ann)
@@ -156,6 +158,46 @@ for (const [how, writes, sort] of breaks) {
     }
   )
 }
+
+test('has the values whole when a member that holds nothing connects in the middle of the catch-up', slow, async (t) => {
+  const scene = await Scene.open(t, 150)
+  const { fleet, bob } = scene
+  await scene.slideOn()
+  await scene.writeEarly()
+  fleet.line = { latencyMs: 300, bytesPerMs: 10 }
+  fleet.connect(bob)
+  await fleet.time.run(14 * second)
+  const endOf = ({ name, machine, running }: Host, peer: string) => (
+    { name, process: machine.process, stream: (running as Running).createStream(peer, false) }
+  )
+  void new Wire(fleet.time.clock, endOf(fleet.hosts[3] as Host, 'bob'), endOf(bob, 'carl'), {})
+  t.equal(await scene.wrongAtBob(), 0)
+})
+
+test('has the values whole when the member sends no changes', async (t) => {
+  const scene = await Scene.open(t, 5)
+  const running = scene.bob.running as Running
+  await scene.slideOn()
+  await scene.writeEarly('starts')
+  await running.use?.((store) => {
+    running.createStream = (id, expected) => store.createStream({ id, expected, send: false, onEnd() {} })
+  })
+  scene.fleet.connect(scene.bob)
+  t.equal(await scene.wrongAtBob(), 0)
+})
+
+test('leaves no author behind when a member without a journal only reads the values', slow, async (t) => {
+  const createStore =
+    ((options) => today.createStore(options?.host === 'bob' ? { ...options, journal: undefined } : options)) as Product[
+      'createStore'
+    ]
+  const scene = await Scene.open(t, 150, 'group', { ...today, createStore })
+  await scene.slideOn()
+  await scene.visit()
+  scene.fleet.connect(scene.bob)
+  t.equal(await scene.wrongAtBob(), 0)
+  await scene.fleet.use(scene.bob, (store) => t.equal(store.statistics().authors, 2, 'Ann, and Bob himself'))
+})
 
 test('fetches no value twice when a member has forgotten none since its last visit', slow, async (t) => {
   const bytes = []

@@ -82,6 +82,7 @@ export class Anchors {
     const exchange = new RepairExchange(
       session,
       this.#partial,
+      gauge,
       superseded,
       () => this.#coverWrites(),
       () => this.#run(this.#arrive(link))
@@ -129,6 +130,8 @@ export class Anchors {
 
   /** Repeats this host's anchor with the new note. One with the present checksums would make the others repair too. */
   #notePartial(): void {
+    // Without a journal, each start would leave an anchor that nobody reads.
+    if (this.core.replica.writer === null) return
     this.#coverWrites()
     const own = ownAnchorOf(this.core.replica)
     if (own?.hasPartial !== !this.#partial.isEmpty) this.#store(own ?? blankAnchor, own ?? blankAnchor)
@@ -154,8 +157,8 @@ export class Anchors {
   #noteCatchUp(change: Change): void {
     const { name, from } = change
     const session = name.expiry === null ? undefined : this.core.replica.sessions.of(from)
-    const link = session?.synced === false && session.sends ? this.#links.get(session) : undefined
-    if (link !== undefined) this.#partial.take(change, link.beganAt)
+    const link = session?.synced === false ? this.#links.get(session) : undefined
+    if (link?.session.peer != null) this.#partial.take(change, link.session.peer.host, link.beganAt)
   }
 
   #noteWrite(now: number): void {
@@ -209,7 +212,7 @@ export class Anchors {
     else this.#repairBy(estimate, link, found)
     // A name may have been extended after this host or the pub dropped it, although no anchor can show that.
     const hasCompared = found.alike.some(({ ladder }) => ladder !== null) || estimate?.hasLadder === true
-    if (!link.exchange.isUnderWay) link.exchange.begin(hasCompared ? 'partial' : 'arrived')
+    if (!link.exchange.isUnderWay) link.exchange.begin(hasCompared || !link.session.sends ? 'partial' : 'arrived')
     link.exchange.noteCompared()
   }
 

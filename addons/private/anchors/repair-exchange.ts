@@ -11,6 +11,7 @@ import { noAudit, type SessionAudit } from '../../../lib/protocol/sync/extension
 import { gaugeFeature } from '../../../lib/protocol/sync/vectors/gauge.js'
 import type { Session } from '../../../lib/protocol/sync/session.js'
 import type { Ask } from '../../../lib/protocol/wire/message.js'
+import type { PubGauge } from '../pub-gauge.js'
 import type { SupersededBoxes } from '../superseded-boxes.js'
 import type { Difference } from './comparison.js'
 import type { Address, PartialValues } from './partial-values.js'
@@ -23,7 +24,7 @@ const expiringCellsMax = 256
 
 /**
  * All changes, those of all expiring names, those of the expiring names that this session has brought, or
- * only those of the `PartialValues`. Each scope includes the partial values.
+ * only those of the `PartialValues`. Each scope includes the partial values that the peer can send.
  */
 export type Scope = 'all' | 'expiring' | 'arrived' | 'partial'
 
@@ -48,6 +49,7 @@ export class RepairExchange {
   constructor(
     private readonly session: Session,
     private readonly partial: PartialValues,
+    private readonly gauge: PubGauge,
     superseded: SupersededBoxes,
     onGreet: () => void,
     onSync: () => void
@@ -99,15 +101,17 @@ export class RepairExchange {
     return this.#scope !== null
   }
 
-  /** Returns false, and does nothing, if the session cannot send, or the scope's names are none or too many. */
+  /** Returns false, and does nothing, if the scope's names are none or too many. A session that cannot send asks only for partial values. */
   begin(scope: Scope): boolean {
     const { session, session: { replica } } = this
-    if (!session.sends) return false
+    if (!session.sends && scope !== 'partial') return false
+    const [names, partial] = [this.namesIn(scope), this.#partialNames()]
+    if (scope === 'expiring' && names.length === 0) return false
     if (scope === 'all') this.#authors = [...replica.log.everyAuthor()]
-    else this.#names = this.namesIn(scope)
+    else this.#names = [...new Map([...names, ...partial].map((address) => [address.join(' '), address])).values()]
     if (!this.#hasRequests) return false
     this.#scope = scope
-    this.#awaited = this.partial.addresses
+    this.#awaited = partial
     session.repeats.allowResend()
     session.wake()
     return true
@@ -147,16 +151,19 @@ export class RepairExchange {
   }
 
   /** A request names only what the peer could get by asking for all changes. */
-  private namesIn(scope: Exclude<Scope, 'all'>): Address[] {
-    const { withholds, number, replica: { log } } = this.session
-    if (scope === 'partial') {
-      const isFromPeer = (address: Address): boolean =>
-        log.names.find(...address)?.cells().some(({ from }) => from === number) === true
-      return this.partial.addresses.filter((address) => !withholds || isFromPeer(address))
-    }
-    if (scope === 'expiring') return this.#expiringIfFew(withholds ? [] : log.names)
-    const names = [...this.#expiringIfFew(this.#arrivedNames()), ...this.namesIn('partial')]
-    return [...new Map(names.map((address) => [address.join(' '), address])).values()]
+  private namesIn(scope: Scope): Address[] {
+    const { withholds, replica: { log } } = this.session
+    if (scope === 'arrived') return this.#expiringIfFew(this.#arrivedNames())
+    return scope === 'expiring' && !withholds ? this.#expiringIfFew(log.names) : []
+  }
+
+  #partialNames(): Address[] {
+    const { withholds, receives, number, peer, replica: { log } } = this.session
+    if (!receives || peer === null) return []
+    const isFromPeer = (address: Address): boolean =>
+      log.names.find(...address)?.cells().some(({ from }) => from === number) === true
+    // Only a pub tells its time.
+    return this.partial.addressesFor(peer.host, this.gauge.now !== null).filter((address) => !withholds || isFromPeer(address))
   }
 
   #expiringIfFew(names: Iterable<Name>): Address[] {
@@ -186,11 +193,11 @@ export class RepairExchange {
   /** The requests go first, so that both directions work at the same time. */
   #nextRequest(): Ask | null {
     if (!this.#hasRequests) return null
-    const { receives, sender, replica: { log, limits } } = this.session
+    const { receives, sends, sender, replica: { log, limits } } = this.session
     const entries = this.#authors.splice(0, portionMax).map((author) => ({ author, have: 0, ranges: [] }))
     const names = this.#names.splice(0, Math.min(portionMax, limits.asksMax))
     for (const { author } of entries) sender.backlog.ask(author, new SeqSet())
-    for (const name of names.flatMap((one) => log.names.find(...one) ?? [])) sender.backlog.resendName(name)
+    for (const name of sends ? names.flatMap((one) => log.names.find(...one) ?? []) : []) sender.backlog.resendName(name)
     sender.ackSender.oweClaim()
     sender.requestAck()
     if (!receives) return { w: {} }
