@@ -30,7 +30,10 @@ export class Boxes {
     return this.cipher.hash(JSON.stringify([kind, name]))
   }
 
-  /** Equal for all changes of a part, so that a pub keeps only each author's latest. A set's tag keeps its seq, and gets its start from the caller. */
+  /**
+   * Equal for all changes of a part, so that a pub keeps only each author's latest. Of a set's tag,
+   * the seq stays in clear, and the caller adds the start.
+   */
   partOf(kind: string, name: string, part: string): Soon<string> {
     const place = kind === 'set' ? placeOf(part) : part
     const hash = place === '' ? '' : this.cipher.hash(JSON.stringify([kind, name, place]))

@@ -101,7 +101,10 @@ export class RepairExchange {
     return this.#scope !== null
   }
 
-  /** Returns false, and does nothing, if the scope's names are none or too many. A session that cannot send asks only for partial values. */
+  /**
+   * Returns false, and does nothing, if the scope's names are none or too many. A session that
+   * cannot send asks only for partial values.
+   */
   begin(scope: Scope): boolean {
     const { session, session: { replica } } = this
     if (!session.sends && scope !== 'partial') return false
