@@ -16,8 +16,7 @@ import type { Change } from '../../../lib/protocol/log/change.js'
 import type { Expire } from '../../../lib/protocol/log/expire-time.js'
 import type { Log } from '../../../lib/protocol/log/log.js'
 import { Segment } from '../../../lib/protocol/log/name-hash-table.js'
-import { hasPlaces } from '../../../lib/protocol/log/tags.js'
-import { groupIn, type Group, type NameBlock, type Names } from '../../../lib/protocol/log/names.js'
+import type { Group, NameBlock, Names } from '../../../lib/protocol/log/names.js'
 import { RankEntries, type RankIndex } from '../../../lib/protocol/log/rank-index.js'
 import { blockBits, offsetOf, type Block } from '../../../lib/protocol/log/row-allocator.js'
 import { nameKey } from '../../../lib/protocol/persistence/entries.js'
@@ -124,12 +123,12 @@ function loadNames(names: Names, pieces: readonly NamesPiece[], { groups, hasSer
     block.firsts.set(piece.firsts)
     block.twins = sized(piece.twins, block)
     names.made += piece.used
-    for (const [i, rows] of piece.indexes) (block.indexes ??= [])[i] = indexOf(names, rows, hasPlaces(groupIn(block, i).kind))
+    for (const [i, rows] of piece.indexes) (block.indexes ??= [])[i] = indexOf(names, rows)
   }
 }
 
-function indexOf({ cells }: Names, rows: Int32Array, isByPlace: boolean): CellIndex {
-  const index = new CellIndex(cells, isByPlace)
+function indexOf({ cells }: Names, rows: Int32Array): CellIndex {
+  const index = new CellIndex(cells)
   for (const row of rows) index.add(cells.at(row))
   return index
 }

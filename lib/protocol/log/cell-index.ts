@@ -5,7 +5,6 @@
 import type { Author } from './author.js'
 import type { Cell, Cells } from './cells.js'
 import type { Change } from './change.js'
-import { placeOf } from './tags.js'
 
 /** Keeps something up to date that follows from the cells of one name. See `Name.tracker`. */
 export interface Tracker {
@@ -24,18 +23,17 @@ export class CellIndex {
   /** For each place: the row of its cell, or the rows by `keyOf` if it has several. */
   private readonly byPlace = new Map<string, number | Map<Author | string, number>>()
 
-  constructor(private readonly cells: Cells, private readonly hasPlaces: boolean) {}
+  constructor(private readonly cells: Cells) {}
 
-  find(author: Author, part: string): Cell | undefined {
-    const place = this.placeOf(part)
+  find(author: Author, part: string, place: string): Cell | undefined {
     const entry = this.byPlace.get(place)
     const row = typeof entry === 'object' ? entry.get(keyOf(author, part, place)) : entry
     const cell = row === undefined ? undefined : this.cells.at(row)
-    return cell?.author === author && (!this.hasPlaces || cell.part === part) ? cell : undefined
+    return cell?.author === author && cell.part === part ? cell : undefined
   }
 
-  add({ author, part, row }: Cell): void {
-    const place = this.placeOf(part)
+  add({ author, name, part, row }: Cell): void {
+    const place = name.placeOf(part)
     let entry = this.byPlace.get(place)
     this.size += 1
     if (entry === undefined) return void this.byPlace.set(place, row)
@@ -46,8 +44,8 @@ export class CellIndex {
     entry.set(keyOf(author, part, place), row)
   }
 
-  remove({ author, part }: Cell): void {
-    const place = this.placeOf(part)
+  remove({ author, name, part }: Cell): void {
+    const place = name.placeOf(part)
     const entry = this.byPlace.get(place)
     this.size -= 1
     if (this.size === 0) this.trackers = null
@@ -57,7 +55,7 @@ export class CellIndex {
 
   /** See `Tracker.change`. */
   change(cell: Change, before: unknown, after: unknown): void {
-    if (this.placeOf(cell.part) === '') this.summary = undefined
+    if (cell.name.placeOf(cell.part) === '') this.summary = undefined
     if (this.trackers !== null) { for (const tracker of this.trackers.values()) tracker.change(cell, before, after) }
   }
 
@@ -76,8 +74,8 @@ export class CellIndex {
     return this.summary ??= make()
   }
 
-  sizeAt(part: string): number {
-    const entry = this.byPlace.get(this.placeOf(part))
+  sizeAt(place: string): number {
+    const entry = this.byPlace.get(place)
     return typeof entry === 'object' ? entry.size : entry === undefined ? 0 : 1
   }
 
@@ -112,23 +110,19 @@ export class CellIndex {
     }
   }
 
-  /** The cells of all authors; with `part`, only the cells at its place. */
-  all(part?: string): Cell[] {
+  /** The cells of all authors; with `place`, only the cells at that place. */
+  all(place?: string): Cell[] {
     const found: Cell[] = []
-    for (const entry of part === undefined ? this.byPlace.values() : [this.byPlace.get(this.placeOf(part))]) {
+    for (const entry of place === undefined ? this.byPlace.values() : [this.byPlace.get(place)]) {
       if (typeof entry === 'object') {
         for (const row of entry.values()) found.push(this.cells.at(row))
       } else if (entry !== undefined) found.push(this.cells.at(entry))
     }
     return found
   }
-
-  private placeOf(part: string): string {
-    return this.hasPlaces ? placeOf(part) : part
-  }
 }
 
 /** Tells the cells of one place apart. An author can have one for each tag. */
 function keyOf(author: Author, part: string, place: string): Author | string {
-  return part.length === place.length ? author : author.id + part.slice(0, part.length - place.length)
+  return part.length === place.length ? author : author.id + part
 }

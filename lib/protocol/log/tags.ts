@@ -11,15 +11,22 @@ export function tagFor(start: number, seq: number): string {
   return start === 0 ? '' : ['@', start, '.', seq].join('')
 }
 
-const [dot, zero, atSign] = [0x2e, 0x30, 0x40]
+const [zero, atSign] = [0x30, 0x40]
 
 /** A write asks several times about one part. */
-const last = { tag: '', dated: '', start: 0, part: '', place: '' }
+const last = { dated: '', start: 0, part: '', place: '' }
+
+/** A set's part without its tag: `=` and an element, or the empty text for a clear. A part without a valid tag stays as it is. */
+export function placeOf(part: string): string {
+  if (!hasTag(part)) return part
+  if (part === last.part) return last.place
+  last.part = part
+  return last.place = part.replace(/^@[1-9]\d{0,14}\.[1-9]\d{0,15}(?==|$)/, '')
+}
 
 /** The start that a whole tag tells; 0 for any other text. */
 export function startInTag(tag: string): number {
-  if (tag !== last.tag && !/^@[1-9]\d{0,14}\.[1-9]\d{0,15}$/.test(tag)) return 0
-  return startIn(last.tag = tag)
+  return placeOf(tag) === '' ? startIn(tag) : 0
 }
 
 /** The start at the beginning of a part; 0 if it has none. The rest of the tag is not checked, so this reads a box's part too. */
@@ -31,30 +38,6 @@ export function startIn(part: string): number {
   for (let i = 1, digit = 0; i <= 16 && digit >= 0 && digit <= 9; digit = part.charCodeAt(i++) - zero) start = 10 * start + digit
   last.dated = part
   return last.start = start
-}
-
-/** Whether the cells of a kind are found by their place. The box of a set's cell keeps the tag, before a hashed element. */
-export function hasPlaces(kind: string): boolean {
-  return kind === 'set' || kind === 'box'
-}
-
-/** A set's part without its tag: `=` and an element, or the empty text for a clear. Other parts stay as they are. */
-export function placeOf(part: string): string {
-  if (!hasTag(part)) return part
-  if (part === last.part) return last.place
-  let at = 1
-  while (at < part.length && isInTag(part.charCodeAt(at))) at += 1
-  last.part = part
-  return last.place = at === part.length || part[at] === '=' ? part.slice(at) : part
-}
-
-function isInTag(code: number): boolean {
-  return code === dot || (code >= zero && code <= zero + 9)
-}
-
-/** Whether a set's part has no tag, or a valid one. */
-export function isWellTagged(part: string): boolean {
-  return !hasTag(part) || startInTag(part.slice(0, part.length - placeOf(part).length)) > 0
 }
 
 function hasTag(part: string): boolean {

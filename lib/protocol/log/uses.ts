@@ -13,6 +13,7 @@ import type { Change } from './change.js'
 import { momentOf, type Expire } from './expire-time.js'
 import type { Expiry } from './name-expiry.js'
 import type { Name } from './names.js'
+import { startIn } from './tags.js'
 
 /** `heardAt` is when a peer last sent one of its cells, or first got its unsent ones; 0 if none has since the start. */
 export type Use = { from: number; to: number; heardAt: number }
@@ -104,11 +105,21 @@ export function shownCells(name: Name): Change[] {
 /** The number of a name's cells that no longer count. */
 export function countEndedCells(name: Name): number {
   const at = endedAt(name)
-  return at === 0 ? 0 : name.fold<{ at: number; count: number }>({
-    key: 'ended',
-    of: (cells) => ({ at, count: cells.filter((cell) => !outlasts(cell, at)).length }),
-    join: (all) => ({ at, count: all.reduce((sum, { count }) => sum + count, 0) }),
-    holds: (kept) => kept.at === at
+  return at === 0 ? 0 : countCells(name, 'ended', at, (cell) => !outlasts(cell, at))
+}
+
+/** Whether a name has a cell with neither a start nor an expiry. Such a cell belongs to the first use. */
+export function hasLastingCell(name: Name): boolean {
+  return countCells(name, 'lasting', 0, ({ expire, part }) => expire === null && startIn(part) === 0) > 0
+}
+
+/** Counts the cells that pass a test. The count of a crowded name is kept under `key`, for as long as `version` is the same. */
+function countCells(name: Name, key: string, version: number, test: (cell: Change) => boolean): number {
+  return name.fold<{ version: number; count: number }>({
+    key,
+    of: (cells) => ({ version, count: cells.filter(test).length }),
+    join: (all) => ({ version, count: all.reduce((sum, { count }) => sum + count, 0) }),
+    holds: (kept) => kept.version === version
   }).count
 }
 

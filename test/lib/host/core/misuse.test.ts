@@ -259,7 +259,6 @@ const inner = new Set([
   'idOf',
   'tooManyAuthors',
   'addAt',
-  'tryClear',
   'partAt',
   'take',
   'sweep',
