@@ -30,7 +30,7 @@ export const repairMistakes: readonly Mistake[] = [
   {
     name: 'a member without a comparable anchor asks for nothing',
     story: 'repairs an extended name when no anchor can be compared',
-    patches: [replace('the names of a small exchange', () => () => [])]
+    patches: [replace('the names of a small exchange', () => () => []), replace('the partial values to ask for', () => () => [])]
   },
   {
     name: 'an offline anchor has no base',

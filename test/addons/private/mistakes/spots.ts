@@ -7,6 +7,7 @@ import { RepairExchange } from '../../../../addons/private/anchors/repair-exchan
 import { LastWritesMark } from '../../../../addons/private/anchors/last-writes-mark.js'
 import { UntrustedPubRules } from '../../../../addons/private/anchors/untrusted-pub-rules.js'
 import { OfflineWrites } from '../../../../addons/private/anchors/offline-writes.js'
+import { PartialValues } from '../../../../addons/private/anchors/partial-values.js'
 import { RepairPlan } from '../../../../addons/private/anchors/repair-plan.js'
 import { AnchorDelay } from '../../../../addons/private/anchors/anchor-delay.js'
 import { AuthorNumbers } from '../../../../addons/private/author-numbers.js'
@@ -56,6 +57,7 @@ export const replace = replacerOf({
   'the memory of a difference': method(RepairPlan, (it) => it.note),
   'whether an absent member is served': method(RepairPlan, (it) => it.isServed),
   'the names of a small exchange': method(RepairExchange, (it) => it['namesIn']),
+  'the partial values to ask for': method(PartialValues, (it) => it.addressesFor),
   'the anchor of a lone write': method(Anchors, (it) => it['accompany']),
   'the wait before an answer': method(AnchorDelay, (it) => it.answerMs),
   'the wait of transient writes': getter(AnchorDelay, (it) => it.deferralMs),
