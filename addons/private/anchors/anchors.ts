@@ -130,7 +130,7 @@ export class Anchors {
 
   /** Repeats this host's anchor with the new note. One with the present checksums would make the others repair too. */
   #notePartial(): void {
-    // Without a journal, each start would leave an anchor that nobody reads.
+    // The note is for the next start. A host without a journal cannot read it then, and would only leave an anchor behind.
     if (this.core.replica.writer === null) return
     this.#coverWrites()
     const own = ownAnchorOf(this.core.replica)

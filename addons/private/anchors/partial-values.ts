@@ -1,5 +1,6 @@
 /**
- * Lists the expiring values of which a member may lack old cells, although its version vector covers them.
+ * Lists the expiring values that may be incomplete at this member, because it may have dropped their old cells.
+ * Its version vector still covers those cells, so no peer sends them again unless it is asked.
  *
  * A member drops a cell that is over by its own expiry, unless it knows that the value was extended. In a
  * catch-up, the extension may come many frames later. No anchor need show the loss, so the member asks for
